@@ -93,8 +93,9 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Rankings = s.startRankings(&cfg)
 	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
 	s.Archive = site.NewLibrary(site.Config{
-		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Past: s.Past, Corrections: s.People,
-		Groups: siteGroups{s.Groups, cfg.Reader.Settings}, Settings: cfg.Reader.Settings, Memory: cfg.Memory,
+		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Past: s.Past,
+		Corrections: s.People.Corrections,
+		Groups:      siteGroups{s.Groups, cfg.Reader.Settings}, Settings: cfg.Reader.Settings, Memory: cfg.Memory,
 	})
 	if cfg.Memory != 0 {
 		s.Workers.Start(cfg.Memory.Worker())

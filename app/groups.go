@@ -18,7 +18,8 @@ func (s *Services) groupsConfig(cfg *Config) groups.Config {
 		return reservations.Reserve(request, time.Now().UnixMilli()), nil
 	}
 	return groups.Config{
-		Store: cfg.Store, Owner: cfg.Owner, People: s.People, Workers: s.Workers, Log: cfg.Log,
+		Store: cfg.Store, Owner: cfg.Owner, Workers: s.Workers, Log: cfg.Log,
+		Level: s.People.Level, Erasures: s.People.Erasures, Moderation: s.People.Hiding,
 		Reserve: onJobsNode(cfg, "reserve", reserve), Event: history.NewCurrentEvent(cfg.Store, cfg.Reader.Settings),
 	}
 }

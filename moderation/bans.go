@@ -48,7 +48,7 @@ func (s *Service) Ban(ctx context.Context, r BanRequest) (untilMs int64, _ error
 	}
 	ctx, cancel := context.WithTimeout(ctx, banHistoryTimeout)
 	defer cancel()
-	if err := s.cfg.People.RecordBan(ctx, r.Ban, replaced); err != nil {
+	if err := s.cfg.People.Bans.Record(ctx, r.Ban, replaced); err != nil {
 		s.cfg.Log.Warn("cannot add a ban to the moderators' log", "user", r.User, "by", r.By, "err", err)
 	}
 	return r.UntilMs, nil

@@ -73,12 +73,12 @@ func (s *Service) storeBulk(ctx context.Context, store func(context.Context) err
 }
 
 func (s *Service) unfinished() []board.BulkAction {
-	return slices.DeleteFunc(s.cfg.People.BulkActions(), func(action board.BulkAction) bool { return action.Finished })
+	return slices.DeleteFunc(s.cfg.People.Bulk.Actions(), func(action board.BulkAction) bool { return action.Finished })
 }
 
 // planJobs returns what the jobs of a bulk action would do together. It refuses while the action's feature waits for an upgrade.
 func (s *Service) planJobs(ctx context.Context, f feature.Feature, jobs []board.Job) (board.RollbackPlan, error) {
-	if err := s.cfg.People.CheckFeature(f); err != nil {
+	if err := s.cfg.People.Level.CheckFeature(f); err != nil {
 		return board.RollbackPlan{}, err
 	}
 	plan, err := s.cfg.Operator.PlanJobs(ctx, jobs)
@@ -98,7 +98,7 @@ func (s *Service) finish(ctx context.Context, actions []board.BulkAction) error 
 	if err := s.updateReports(ctx); err != nil {
 		return err
 	}
-	return s.cfg.People.FinishBulk(ctx, actions[len(actions)-1].AtMs)
+	return s.cfg.People.Bulk.Finish(ctx, actions[len(actions)-1].AtMs)
 }
 
 // startJobs starts jobs action by action, because an undo refers to the jobs of earlier actions. The parts of a removal start together.
@@ -122,13 +122,13 @@ func (s *Service) startJobs(ctx context.Context, actions []board.BulkAction) err
 
 // writeBansAndNetworks writes until a pass finds nothing to change. So if a slow node overwrites another node's undo, its next pass repairs that.
 func (s *Service) writeBansAndNetworks(ctx context.Context, actions []board.BulkAction) error {
-	users, networks := s.cfg.People.Affected(actions)
+	users, networks := s.cfg.People.Bulk.Affected(actions)
 	for range bulkPassesMax {
 		rows, err := s.cfg.Operator.BansOf(ctx, users)
 		if err != nil {
 			return err
 		}
-		bans, err := s.cfg.People.BanChanges(ctx, rows)
+		bans, err := s.cfg.People.Bans.Changes(ctx, rows)
 		if err != nil {
 			return err
 		}
@@ -146,7 +146,7 @@ func (s *Service) writeBansAndNetworks(ctx context.Context, actions []board.Bulk
 // writeNetworks closes each network for as long as a removal in effect asks for that, and reports whether it has changed any.
 func (s *Service) writeNetworks(ctx context.Context, networks []string) (changed bool, _ error) {
 	wanted := map[string]int64{}
-	for _, action := range s.cfg.People.BulkActions() {
+	for _, action := range s.cfg.People.Bulk.Actions() {
 		if scope := action.Scope; action.UndoneMs == 0 && scope.ClosedUntilMs > time.Now().UnixMilli() {
 			wanted[scope.Network] = max(wanted[scope.Network], scope.ClosedUntilMs)
 		}

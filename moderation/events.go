@@ -26,7 +26,7 @@ func (s *Service) EndEvent(ctx context.Context, number int, by, why string) (boa
 	if err := s.checkMayEnd(ctx, number); err != nil {
 		return board.Job{}, err
 	}
-	if err := s.cfg.People.UseFeature(ctx, feature.NextEvents); err != nil {
+	if err := s.cfg.People.Level.UseFeature(ctx, feature.NextEvents); err != nil {
 		return board.Job{}, err
 	}
 	if err := s.closeBoard(ctx, by, why); err != nil {
@@ -57,7 +57,7 @@ func (s *Service) CorrectEvent(ctx context.Context, number int, change board.Eve
 	if i < 0 {
 		return ErrNoEvent
 	}
-	if err := s.cfg.People.UseFeature(ctx, feature.EventCorrections); err != nil {
+	if err := s.cfg.People.Level.UseFeature(ctx, feature.EventCorrections); err != nil {
 		return err
 	}
 	var previousEndMs int64
@@ -66,7 +66,7 @@ func (s *Service) CorrectEvent(ctx context.Context, number int, change board.Eve
 			previousEndMs = job.AtMs
 		}
 	}
-	if err := s.cfg.People.CorrectEvent(ctx, previousEndMs, all[i], change, by, why); err != nil {
+	if err := s.cfg.People.Corrections.Correct(ctx, previousEndMs, all[i], change, by, why); err != nil {
 		return err
 	}
 	s.cfg.Log.Info("finished event corrected", "event", number, "by", by, "why", why)
@@ -78,7 +78,7 @@ func (s *Service) CorrectEvent(ctx context.Context, number int, change board.Eve
 // A rollback of named users covers its whole period. One of everybody's placements stays within the event in which its period ends,
 // and so does every rollback while an older node may run the jobs.
 func (s *Service) limitPeriod(ctx context.Context, named bool, sinceMs, untilMs int64) (int64, []board.EventEffect, error) {
-	if named && s.cfg.People.CheckFeature(feature.RollbacksAcrossEvents) == nil {
+	if named && s.cfg.People.Level.CheckFeature(feature.RollbacksAcrossEvents) == nil {
 		return sinceMs, nil, nil
 	}
 	all, err := s.cfg.Operator.AllJobs(ctx)

@@ -24,9 +24,9 @@ func (s *Service) DecideOnGroup(ctx context.Context, d board.GroupDecision) erro
 		return err
 	}
 	s.cfg.Log.Info("decided on a group", "what", d.Kind, "group", d.Group, "template", d.Template, "by", d.By, "why", d.Why)
-	for _, report := range s.cfg.People.Reports() {
+	for _, report := range s.cfg.People.Reports.List() {
 		if report.Group == d.Group && report.State == board.ReportOpen && settles(&d, &report) {
-			if _, err := s.cfg.People.SettleReport(ctx, report.ID, board.ReportSettled, d.By); err != nil {
+			if _, err := s.cfg.People.Reports.Settle(ctx, report.ID, board.ReportSettled, d.By); err != nil {
 				s.reportsDue.Store(true)
 			}
 		}
@@ -36,10 +36,10 @@ func (s *Service) DecideOnGroup(ctx context.Context, d board.GroupDecision) erro
 
 // checkMayLead returns an error that wraps board.ErrRefused if a player could not edit a group.
 func (s *Service) checkMayLead(ctx context.Context, user board.UserID) error {
-	if s.cfg.People.ErasedAtMs(user) != 0 {
+	if s.cfg.People.Erasures.ErasedAtMs(user) != 0 {
 		return fmt.Errorf("%w: that player was erased. Choose somebody else", board.ErrRefused)
 	}
-	name, err := s.cfg.People.NameOf(ctx, user)
+	name, err := s.cfg.People.Directory.NameOf(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (s *Service) checkMayLead(ctx context.Context, user board.UserID) error {
 
 // settleDecidedReports settles the reports that DecideOnGroup has missed, because it was interrupted or a removal hid them.
 func (s *Service) settleDecidedReports(ctx context.Context) error {
-	open := slices.DeleteFunc(s.cfg.People.Reports(), func(r board.Report) bool { return r.Group == "" || r.State != board.ReportOpen })
+	open := slices.DeleteFunc(s.cfg.People.Reports.List(), func(r board.Report) bool { return r.Group == "" || r.State != board.ReportOpen })
 	if len(open) == 0 {
 		return nil
 	}
@@ -65,12 +65,12 @@ func (s *Service) settleDecidedReports(ctx context.Context) error {
 	decisions := s.cfg.Groups.Decisions()
 	for _, report := range open {
 		i := slices.IndexFunc(decisions, func(d board.GroupDecision) bool {
-			return d.Group == report.Group && d.AtMs > report.AtMs && settles(&d, &report) && !s.cfg.People.Reversed(d.By, d.AtMs)
+			return d.Group == report.Group && d.AtMs > report.AtMs && settles(&d, &report) && !s.cfg.People.Hiding.Reversed(d.By, d.AtMs)
 		})
 		if i < 0 {
 			continue
 		}
-		_, err := s.cfg.People.SettleReport(ctx, report.ID, board.ReportSettled, decisions[i].By)
+		_, err := s.cfg.People.Reports.Settle(ctx, report.ID, board.ReportSettled, decisions[i].By)
 		if err != nil && !errors.Is(err, board.ErrRefused) { // a refusal means that somebody else was first
 			return err
 		}
@@ -103,7 +103,7 @@ func (s *Service) settleGroupReport(ctx context.Context, report board.Report, ro
 	case err != nil && !errors.Is(err, board.ErrNoGroup):
 		return err
 	}
-	return s.cfg.People.SettleByJob(ctx, report.ID, *rollbacks[i])
+	return s.cfg.People.Reports.SettleByJob(ctx, report.ID, *rollbacks[i])
 }
 
 // planGroups returns what a removal would change in groups.
@@ -113,7 +113,7 @@ func (s *Service) planGroups(ctx context.Context, removal *board.BulkAction) (bo
 		named[user] = true
 	}
 	return s.cfg.Groups.PlanRemoval(ctx, func(user board.UserID, madeAtMs int64) bool {
-		return named[user] && madeAtMs >= removal.Scope.SinceMs || s.cfg.People.Removed(user, madeAtMs)
+		return named[user] && madeAtMs >= removal.Scope.SinceMs || s.cfg.People.Hiding.Removed(user, madeAtMs)
 	})
 }
 
@@ -128,11 +128,11 @@ func (s *Service) countGroupDecisions(ctx context.Context, undo *board.BulkActio
 		if d.Kind == board.GroupHandedOver {
 			continue // it stays, because the new founder may have changed the group since
 		}
-		if d.By == string(undo.Moderator) && d.AtMs >= undo.SinceMs && !s.cfg.People.Reversed(d.By, d.AtMs) {
+		if d.By == string(undo.Moderator) && d.AtMs >= undo.SinceMs && !s.cfg.People.Hiding.Reversed(d.By, d.AtMs) {
 			count++
 		}
 	}
-	if s.cfg.People.CheckFeature(feature.GroupUndos) != nil {
+	if s.cfg.People.Level.CheckFeature(feature.GroupUndos) != nil {
 		return 0, count, nil
 	}
 	return count, 0, nil

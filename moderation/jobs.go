@@ -43,7 +43,7 @@ type RollbackRequest struct {
 func (s *Service) PlanRollback(ctx context.Context, r RollbackRequest) (board.RollbackPlan, error) {
 	undoesStamp, err := s.checkUndo(ctx, r)
 	if err == nil && r.Job.UntilMs != 0 {
-		err = s.cfg.People.CheckFeature(feature.RollbackEnds)
+		err = s.cfg.People.Level.CheckFeature(feature.RollbackEnds)
 	}
 	var leftOut []board.EventEffect
 	if err == nil && r.Job.Undoes == "" {
@@ -65,7 +65,7 @@ func (s *Service) PlanRollback(ctx context.Context, r RollbackRequest) (board.Ro
 func (s *Service) Rollback(ctx context.Context, r RollbackRequest) (board.Job, error) {
 	_, err := s.checkUndo(ctx, r)
 	if err == nil && r.Job.UntilMs != 0 {
-		err = s.cfg.People.UseFeature(ctx, feature.RollbackEnds)
+		err = s.cfg.People.Level.UseFeature(ctx, feature.RollbackEnds)
 	}
 	if err == nil && r.Job.Undoes == "" {
 		r.Job.SinceMs, _, err = s.limitPeriod(ctx, r.Job.Users != "", r.Job.SinceMs, r.Job.UntilMs)
@@ -112,7 +112,7 @@ func (s *Service) checkUndo(ctx context.Context, r RollbackRequest) (isStamp boo
 
 // Stamp starts a job that puts a picture on the board. With protect, players cannot paint in its rectangle afterwards.
 func (s *Service) Stamp(ctx context.Context, stamp *board.Stamp, protect bool, by, why string) (board.Job, error) {
-	err := s.cfg.People.UseFeature(ctx, feature.Stamps)
+	err := s.cfg.People.Level.UseFeature(ctx, feature.Stamps)
 	if err == nil && protect { // first, so that nobody paints over the picture while it appears
 		err = s.protect(ctx, stamp.Rect, by, why)
 	}

@@ -63,12 +63,12 @@ func (s *Service) Log(ctx context.Context) ([]LogEntry, error) {
 	records := s.cfg.People
 	return slices.Concat(
 		actionEntries(records.Actions()),
-		banEntries(records.SingleBans(bans), bans, time.Now().UnixMilli()),
+		banEntries(records.Bans.Single(bans), bans, time.Now().UnixMilli()),
 		jobEntries(bulk.jobs),
 		bulkEntries(bulk),
 		settingsEntries(history),
 		groupEntries(s.cfg.Groups.Decisions()),
-		reportEntries(records.ReportsHandledByStaff()),
+		reportEntries(records.Reports.HandledByStaff()),
 	), nil
 }
 

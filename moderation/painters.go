@@ -113,7 +113,7 @@ func (s *Service) matching(ctx context.Context, painters []*board.Painter, q boa
 		for i, p := range painters {
 			users[i] = p.ID
 		}
-		nameOf, err := s.cfg.People.NamesOf(ctx, users)
+		nameOf, err := s.cfg.People.Directory.NamesOf(ctx, users)
 		if err != nil {
 			return nil, err
 		}
@@ -137,9 +137,9 @@ func (s *Service) describePainters(ctx context.Context, page []*board.Painter) (
 	people := make([]board.Painter, len(page))
 	for i, p := range page {
 		people[i] = *p
-		people[i].Role = s.cfg.People.RoleOf(p.ID)
-		if s.cfg.People.IsErasedName(p.ID, board.Name(p.ID)) {
-			label, _ := s.cfg.People.NameOf(ctx, p.ID) // it is in memory
+		people[i].Role = s.cfg.People.Roles.Of(p.ID)
+		if s.cfg.People.Directory.IsErasedName(p.ID, board.Name(p.ID)) {
+			label, _ := s.cfg.People.Directory.NameOf(ctx, p.ID) // it is in memory
 			people[i].ID = label.Short()
 		}
 	}
@@ -186,7 +186,7 @@ func (s *Service) sumUp(painters []*board.Painter) board.PainterGroup {
 		sum.Tiles, sum.Placements = sum.Tiles+p.Tiles, sum.Placements+p.Placements
 		sum.FirstArrivedMs, sum.LastArrivedMs = min(sum.FirstArrivedMs, p.ArrivedMs), max(sum.LastArrivedMs, p.ArrivedMs)
 		sum.Proxy = cmp.Or(sum.Proxy, p.Proxy)
-		if s.cfg.People.RoleOf(p.ID) != board.RoleNone {
+		if s.cfg.People.Roles.Of(p.ID) != board.RoleNone {
 			sum.Staff++
 		}
 	}

@@ -113,7 +113,7 @@ func reachOf(tile board.Point) board.Rect {
 func (s *Service) findLead(ctx context.Context, lead Lead) (_ board.TileChange, reporters []board.UserID, _ error) {
 	matches := func(c board.TileChange) bool { return c.AtMs == lead.AtMs }
 	if lead.Report != "" {
-		reports := s.cfg.People.Reports()
+		reports := s.cfg.People.Reports.List()
 		i := slices.IndexFunc(reports, func(r board.Report) bool { return r.ID == lead.Report && r.Group == "" })
 		if i < 0 {
 			return board.TileChange{}, nil, refusef("there is no report %.40q about a tile", lead.Report)

@@ -44,7 +44,7 @@ func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
 	alike := suggest(known)[0].hits
 	continuing := byUser(keep(alike, isLater))
 	hits := keep(alike, func(c board.TileChange) bool {
-		return continuing[c.User] != nil && s.cfg.People.RoleOf(c.User) == board.RoleNone
+		return continuing[c.User] != nil && s.cfg.People.Roles.Of(c.User) == board.RoleNone
 	})
 	if len(hits) == 0 {
 		return none, nil
@@ -59,13 +59,13 @@ func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
 
 // usersOfRemoval returns the users of all parts of a removal.
 func (s *Service) usersOfRemoval(id string) map[board.UserID]bool {
-	parts := slices.DeleteFunc(s.cfg.People.BulkActions(), func(action board.BulkAction) bool { return action.ID != id })
+	parts := slices.DeleteFunc(s.cfg.People.Bulk.Actions(), func(action board.BulkAction) bool { return action.ID != id })
 	return setOf(usersOf(parts))
 }
 
 // reportersOf returns the players who have reported tiles of some users.
 func (s *Service) reportersOf(users map[board.UserID]bool) (reporters []board.UserID) {
-	for _, report := range s.cfg.People.Reports() {
+	for _, report := range s.cfg.People.Reports.List() {
 		if users[report.User] && report.Group == "" {
 			reporters = append(reporters, report.Reporter)
 			reporters = append(reporters, report.Reporters.Users()...)

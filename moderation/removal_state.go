@@ -20,7 +20,7 @@ type bulkState struct {
 
 // readBulk reads the actions before the jobs, so that the jobs of every finished action are there.
 func (s *Service) readBulk(ctx context.Context) (*bulkState, error) {
-	bulk := &bulkState{actions: s.cfg.People.BulkActions(), parts: map[string][]board.BulkAction{}}
+	bulk := &bulkState{actions: s.cfg.People.Bulk.Actions(), parts: map[string][]board.BulkAction{}}
 	for _, action := range bulk.actions {
 		if action.Kind == board.BulkRemoval {
 			bulk.parts[action.ID] = append(bulk.parts[action.ID], action)

@@ -106,7 +106,7 @@ func (s *Service) Remove(ctx context.Context, r RemovalRequest) (board.Removal, 
 	r.Scope.SinceMs = sinceMs
 	action, _, err := s.removalOf(ctx, r)
 	if err == nil {
-		err = s.cfg.People.UseFeature(ctx, feature.Removals)
+		err = s.cfg.People.Level.UseFeature(ctx, feature.Removals)
 	}
 	if err != nil {
 		return board.Removal{}, err
@@ -117,10 +117,10 @@ func (s *Service) Remove(ctx context.Context, r RemovalRequest) (board.Removal, 
 	if err := s.storeBulk(ctx, func(ctx context.Context) error {
 		rows, err := s.cfg.Operator.BansOf(ctx, action.Users) // the history may lack some, such as those of older releases
 		if err == nil {
-			err = s.cfg.People.RecordFoundBans(ctx, rows)
+			err = s.cfg.People.Bans.RecordFound(ctx, rows)
 		}
 		if err == nil {
-			action.ID, err = s.cfg.People.BeginRemoval(ctx, action)
+			action.ID, err = s.cfg.People.Bulk.BeginRemoval(ctx, action)
 		}
 		return err
 	}); err != nil {
@@ -141,7 +141,7 @@ func (s *Service) removalOf(ctx context.Context, r RemovalRequest) (action board
 		return action, nil, err
 	}
 	for _, user := range Distinct(r.Users) {
-		if s.cfg.People.RoleOf(user) == board.RoleNone {
+		if s.cfg.People.Roles.Of(user) == board.RoleNone {
 			action.Users = append(action.Users, user)
 		} else {
 			staff = append(staff, user)

@@ -11,7 +11,7 @@ import (
 // updateReportsIfDue updates the reports after a start and after a failure, which may have come between a decision and its reports.
 func (s *Service) updateReportsIfDue(ctx context.Context) error {
 	failed, starting := s.reportsDue.Swap(false), !s.started.Swap(true)
-	if !failed && !starting || len(s.cfg.People.Reports()) == 0 {
+	if !failed && !starting || len(s.cfg.People.Reports.List()) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, bulkTimeout)
@@ -48,14 +48,14 @@ func (s *Service) updateReportsBy(ctx context.Context, choose func(all []board.J
 		return err
 	}
 	jobs := indexJobs(all)
-	if err := s.cfg.People.ReopenReports(ctx, func(job string) bool { return jobs.undone[job] }); err != nil {
+	if err := s.cfg.People.Reports.Reopen(ctx, func(job string) bool { return jobs.undone[job] }); err != nil {
 		return err
 	}
 	if err := s.settleDecidedReports(ctx); err != nil {
 		return err
 	}
 	rollbacks, chosen := jobs.rollbacksByUser(), indexJobs(choose(all)).rollbacksByUser()
-	for _, report := range s.cfg.People.Reports() {
+	for _, report := range s.cfg.People.Reports.List() {
 		if report.State != board.ReportOpen {
 			continue
 		}
@@ -66,7 +66,7 @@ func (s *Service) updateReportsBy(ctx context.Context, choose func(all []board.J
 			continue
 		}
 		if report.AtMs <= jobs.lastEnd.AtMs {
-			if err := s.cfg.People.SettleByJob(ctx, report.ID, jobs.lastEnd); err != nil {
+			if err := s.cfg.People.Reports.SettleByJob(ctx, report.ID, jobs.lastEnd); err != nil {
 				return err
 			}
 			continue
@@ -87,7 +87,7 @@ func (s *Service) settleTileReport(ctx context.Context, report board.Report, all
 	inEffectThen := onTile(indexJobs(earlier).rollbacksByUser(), report)
 	atMs, err := s.cfg.Operator.ReportedMs(ctx, report, func(atMs int64) bool { return firstHiding(inEffectThen, atMs) != nil })
 	if job := firstHiding(rollbacks, atMs); job != nil && err == nil {
-		return s.cfg.People.SettleByJob(ctx, report.ID, *job)
+		return s.cfg.People.Reports.SettleByJob(ctx, report.ID, *job)
 	}
 	return err
 }

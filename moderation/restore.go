@@ -36,7 +36,7 @@ func (s *Service) tryFinishRestore(ctx context.Context) (done bool, _ error) {
 		return false, err
 	}
 	jobs := indexJobs(all)
-	if err := s.cfg.People.ReopenReports(ctx, func(job string) bool { return jobs.byID[job] == nil }); err != nil {
+	if err := s.cfg.People.Reports.Reopen(ctx, func(job string) bool { return jobs.byID[job] == nil }); err != nil {
 		return false, err
 	}
 	return true, s.updateReports(ctx)

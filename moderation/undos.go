@@ -20,7 +20,7 @@ func (s *Service) PlanRemovalUndo(ctx context.Context, id string) (RemovalPlan, 
 		return RemovalPlan{}, err
 	}
 	groups, err := s.cfg.Groups.PlanRemoval(ctx, func(user board.UserID, madeAtMs int64) bool {
-		return s.cfg.People.RemovedAfterUndo(id, user, madeAtMs)
+		return s.cfg.People.Hiding.RemovedAfterUndo(id, user, madeAtMs)
 	})
 	return RemovalPlan{Removal: removal, Jobs: plan, Groups: groups}, err
 }
@@ -29,11 +29,11 @@ func (s *Service) PlanRemovalUndo(ctx context.Context, id string) (RemovalPlan, 
 func (s *Service) UndoRemoval(ctx context.Context, id, by, why string) (board.Removal, error) {
 	_, err := s.Removal(ctx, id)
 	if err == nil {
-		err = s.cfg.People.UseFeature(ctx, feature.Removals)
+		err = s.cfg.People.Level.UseFeature(ctx, feature.Removals)
 	}
 	if err == nil {
 		undo := board.BulkAction{Removal: id, By: by, Why: why}
-		err = s.storeBulk(ctx, func(ctx context.Context) error { return s.cfg.People.UndoRemoval(ctx, undo) })
+		err = s.storeBulk(ctx, func(ctx context.Context) error { return s.cfg.People.Bulk.UndoRemoval(ctx, undo) })
 	}
 	if err != nil {
 		return board.Removal{}, err
@@ -52,7 +52,7 @@ func (s *Service) PlanModeratorUndo(ctx context.Context, undo board.BulkAction) 
 	if err != nil {
 		return board.ModeratorUndo{}, board.RollbackPlan{}, err
 	}
-	undo = s.cfg.People.PlanModeratorUndo(undo, jobs, bans)
+	undo = s.cfg.People.Bulk.PlanModeratorUndo(undo, jobs, bans)
 	plan, err := s.planJobs(ctx, feature.ModeratorUndos, jobsOf(&undo, jobs))
 	described := describeModeratorUndo(&undo)
 	described.GroupsWaiting = groupsWaiting
@@ -61,7 +61,7 @@ func (s *Service) PlanModeratorUndo(ctx context.Context, undo board.BulkAction) 
 
 // UndoModerator stores the undo of all that undo.Moderator has done since undo.SinceMs. The caller also sets By and Why.
 func (s *Service) UndoModerator(ctx context.Context, undo board.BulkAction) (board.ModeratorUndo, error) {
-	if err := s.cfg.People.UseFeature(ctx, feature.ModeratorUndos); err != nil {
+	if err := s.cfg.People.Level.UseFeature(ctx, feature.ModeratorUndos); err != nil {
 		return board.ModeratorUndo{}, err
 	}
 	var groupsWaiting int
@@ -70,11 +70,11 @@ func (s *Service) UndoModerator(ctx context.Context, undo board.BulkAction) (boa
 		undo.Reversed.Groups, groupsWaiting, err = s.countGroupDecisions(ctx, &undo)
 	}
 	if err == nil && undo.Reversed.Groups > 0 {
-		err = s.cfg.People.UseFeature(ctx, feature.GroupUndos)
+		err = s.cfg.People.Level.UseFeature(ctx, feature.GroupUndos)
 	}
 	if err == nil {
 		err = s.storeBulk(ctx, func(ctx context.Context) (err error) {
-			undo, err = s.cfg.People.UndoModerator(ctx, undo, jobs, bans)
+			undo, err = s.cfg.People.Bulk.UndoModerator(ctx, undo, jobs, bans)
 			return err
 		})
 	}

@@ -7,103 +7,115 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store"
 )
 
-// This file gives a restored board the events of a newer one.
-
 // storedEvent is an event with its bytes. No two events have the same bytes.
 type storedEvent struct {
-	*event
+	*event.Event
 	value string
 }
 
+// carryEvents appends the events that the target lacks, and counts them.
+// Each follows the events that it refers to, so appending them in order also merges journals that have diverged.
+func carryEvents(ctx context.Context, source, target store.Store, unreadable func(error)) (Carried, error) {
+	meta, err := target.Meta(ctx)
+	if err != nil {
+		return Carried{}, err
+	}
+	inTarget, err := readEvents(ctx, target)
+	if err != nil {
+		return Carried{}, err
+	}
+	inSource, err := readEvents(ctx, source)
+	if errors.Is(err, store.ErrFormat) {
+		return Carried{}, err
+	}
+	if err != nil {
+		unreadable(err)
+	}
+
+	onlyInTarget := withoutEvents(inTarget, inSource)
+	decidedMs := newestDecisions(onlyInTarget)
+	carried := Carried{SourceIsBehind: len(onlyInTarget) > 0}
+	removals := map[string]bool{}
+	version := uint64(len(inTarget))
+	for _, e := range withoutEvents(inSource, inTarget) {
+		outdated := e.AtMs < decidedMs[subjectOf(e.Body)]
+		if outdated || finishesLostWork(e.Body, meta.CreatedAtMs) {
+			continue
+		}
+		version++
+		applied, err := store.Append(ctx, target, store.People(), version, []byte(e.value))
+		if err != nil {
+			return carried, fmt.Errorf("people: write: %w", err)
+		}
+		if !applied {
+			return carried, fmt.Errorf("people: event %d is there already: %w", version, store.ErrCorrupt)
+		}
+		carried.count(e.Event, removals)
+	}
+	carried.Removals = len(removals)
+	return carried, nil
+}
+
 // readEvents returns a board's journal. After an error it returns the events before it.
-func readEvents(ctx context.Context, st store.Journals) (events []storedEvent, _ error) {
-	for entry, err := range st.Journal(ctx, store.People(), 1) {
+func readEvents(ctx context.Context, st store.Journals) ([]storedEvent, error) {
+	var events []storedEvent
+	for stored, err := range st.Journal(ctx, store.People(), 1) {
 		if err != nil {
 			return events, fmt.Errorf("people: read: %w", err)
 		}
-		e, err := decode(entry.Value)
+		e, err := event.Decode(stored.Value)
 		if err != nil {
 			return events, err
 		}
-		events = append(events, storedEvent{e, string(entry.Value)})
+		events = append(events, storedEvent{Event: e, value: string(stored.Value)})
 	}
 	return events, nil
 }
 
-// missingIn returns the events that another journal lacks.
-func missingIn(other, events []storedEvent) []storedEvent {
-	known := make(map[string]bool, len(other))
-	for _, e := range other {
+// withoutEvents returns the events that are not among the others.
+func withoutEvents(events, others []storedEvent) []storedEvent {
+	known := make(map[string]bool, len(others))
+	for _, e := range others {
 		known[e.value] = true
 	}
 	return slices.DeleteFunc(slices.Clone(events), func(e storedEvent) bool { return known[e.value] })
 }
 
-// carryEvents appends the events that the new board lacks. Each follows the events that it refers to, so appending them
-// in order also merges journals that have diverged.
-//
-// The new board lacks the jobs of newer removals and their undos. So these arrive as unfinished, and are carried out again
-// (ADR 0025). Only those from before the board was created stay finished, which after a reset is all of them.
-func (c *Carried) carryEvents(ctx context.Context, from, to store.Store, unreadable func(error)) error {
-	meta, err := to.Meta(ctx)
-	if err != nil {
-		return err
-	}
-	own, err := readEvents(ctx, to)
-	if err != nil {
-		return err
-	}
-	other, err := readEvents(ctx, from)
-	if errors.Is(err, store.ErrFormat) {
-		return err
-	}
-	if err != nil {
-		unreadable(err)
-	}
-	onlyOwn := missingIn(other, own)
-	c.SourceIsBehind = len(onlyOwn) > 0
-	decidedMs := newestDecisions(onlyOwn)
-	version := uint64(len(own))
-	removals := map[string]bool{}
-	for _, e := range missingIn(own, other) {
-		if e.ThroughMs > meta.CreatedAtMs || e.AtMs < decidedMs[e.subject()] {
-			continue
-		}
-		version++
-		applied, err := store.Append(ctx, to, store.People(), version, []byte(e.value))
-		if err != nil {
-			return fmt.Errorf("people: write: %w", err)
-		}
-		if !applied {
-			return fmt.Errorf("people: event %d is there already: %w", version, store.ErrCorrupt)
-		}
-		c.count(e.event, removals)
-	}
-	c.Removals = len(removals)
-	return nil
+// finishesLostWork reports whether an event finishes bulk actions whose jobs the target lacks. Without that event,
+// they arrive as unfinished, and are carried out again (ADR 0025). Only the actions from before the target was created
+// stay finished, which after a reset is all of them.
+func finishesLostWork(body event.Body, targetCreatedMs int64) bool {
+	finished, ok := body.(event.BulkFinished)
+	return ok && finished.ThroughMs > targetCreatedMs
 }
 
-// subject names the value that the event replaces, or returns "" if it only adds to what is there.
-func (e *event) subject() string {
-	switch {
-	case e.Kind == kindRoom:
+// subjectOf names the value that an event replaces, or returns "" if the event only adds to what is there.
+func subjectOf(body event.Body) string {
+	switch body := body.(type) {
+	case event.RoomSet:
 		return "room"
-	case e.Kind == kindRole && len(e.IDs) == 1:
-		return "role of " + e.IDs[0]
-	case e.Kind == kindEventCorrected && e.Correction != nil && e.Correction.Hidden != nil:
-		return "visibility of " + e.Correction.EndJob
+	case event.RoleSet:
+		return "role of " + body.Entry.ID
+	case event.Corrected:
+		if body.Hidden == nil {
+			return ""
+		}
+		return "visibility of " + body.EndJob
+	default:
+		return ""
 	}
-	return ""
 }
 
-// newestDecisions returns when each subject was last decided. An older decision of a diverged board must not replace that.
+// newestDecisions returns when each subject was last decided.
+// An older decision of a board that has diverged must not replace that.
 func newestDecisions(events []storedEvent) map[string]int64 {
 	decidedMs := map[string]int64{}
 	for _, e := range events {
-		if subject := e.subject(); subject != "" {
+		if subject := subjectOf(e.Body); subject != "" {
 			decidedMs[subject] = max(decidedMs[subject], e.AtMs)
 		}
 	}
@@ -111,27 +123,36 @@ func newestDecisions(events []storedEvent) map[string]int64 {
 }
 
 // count counts a copied event. A removal may have several events, so count only adds its ID to removals.
-func (c *Carried) count(e *event, removals map[string]bool) {
-	switch {
-	case e.Bulk != nil && e.Bulk.Kind == board.BulkRemoval:
-		removals[e.Bulk.ID] = true
-	case e.Bulk != nil:
-		c.Undos++
-	case e.Correction != nil:
-		c.Corrections = append(c.Corrections, e.correction())
-	case e.Kind == kindReportHandled && e.Report != nil:
-		if e.Report.Job == "" && e.Report.State != board.ReportOpen { // the others follow from jobs
+func (c *Carried) count(e *event.Event, removals map[string]bool) {
+	switch body := e.Body.(type) {
+	case event.Created:
+		c.Names += len(body.Entries)
+	case event.Claimed, event.FirstHost:
+		c.Names++
+	case event.Revoked:
+		c.RolesAndLinks += len(body.Entries)
+	case event.RoleSet, event.LinkReplaced:
+		c.RolesAndLinks++
+	case event.Renamed:
+		c.Renames++
+	case event.Erased:
+		c.Erasures++
+	case event.RoomSet:
+		c.RoomCodes++
+	case event.Corrected:
+		c.Corrections = append(c.Corrections, Correction{Corrected: body, AtMs: e.AtMs})
+	case event.ReportHandled:
+		closedByStaff := body.Report.Job == "" && body.Report.State != board.ReportOpen // the others follow from jobs
+		if closedByStaff {
 			c.Reports++
 		}
-	case e.Kind == kindErased:
-		c.Erasures++
-	case e.Kind == kindRenamed:
-		c.Renames++
-	case e.Kind == kindRoom:
-		c.RoomCodes++
-	case e.Kind == kindRole, e.Kind == kindRevoked, e.Kind == kindNewLink:
-		c.RolesAndLinks += len(e.IDs)
-	case e.creates():
-		c.Names += len(e.IDs)
+	case event.BulkBegun:
+		if body.Action.Kind == board.BulkRemoval {
+			removals[body.Action.ID] = true
+		} else {
+			c.Undos++
+		}
+	case event.LinkUsed, event.Upgraded, event.Reported, event.Banned, event.BansFound, event.BulkFinished:
+		// Carried has no count for these.
 	}
 }

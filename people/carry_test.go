@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -35,7 +36,7 @@ func TestResetKeepsAllClaims(t *testing.T) {
 	replaced := mem.NewData()
 	old := openInMode(t, replaced, "open")
 	for i, count := 0, 0; count < 2*carriedPerCommit; i++ {
-		if c := visitor(i, board.UserID(fmt.Sprintf("%06d%s", i, strings.Repeat("𝔸", 42)))); userPartition(c.User) == 0 {
+		if c := visitor(i, board.UserID(fmt.Sprintf("%06d%s", i, strings.Repeat("𝔸", 42)))); rows.UserKey(c.User).Partition == store.Claims(0) {
 			c.Password = strings.Repeat("0", 64)
 			claim(t, old, c, nil)
 			count++
@@ -60,12 +61,12 @@ func TestTheBackupKeepsANameOfBothBoards(t *testing.T) {
 	claim(t, old, visitor(5, "Dee"), nil)
 	s := restoreOver(t, replaced, backup)
 	for name, want := range map[board.Name]board.UserID{"Ann": "anon-1", "Bob": "anon-2", "Cleo": "Cleo", "Dee": "anon-5"} {
-		if owner, err := s.Owner(t.Context(), name); owner.User != want || owner.FullName() != name || err != nil {
+		if owner, err := s.Directory.Owner(t.Context(), name); owner.User != want || owner.FullName() != name || err != nil {
 			t.Errorf("%s belongs to %+v, %v; want %s", name, owner, err, want)
 		}
 	}
 	for _, loser := range losers {
-		if entry, err := s.UseLink(t.Context(), loser.ID, "", ""); err != nil || !strings.HasPrefix(string(entry.Name), string(loser.Name)+" ") {
+		if entry, err := s.Links.Use(t.Context(), loser.ID, "", ""); err != nil || !strings.HasPrefix(string(entry.Name), string(loser.Name)+" ") {
 			t.Errorf("the other %s is now %+v, %v; want a suffix", loser.Name, entry, err)
 		}
 	}
@@ -89,12 +90,12 @@ func TestRestoreKeepsTheNewerInvites(t *testing.T) {
 	}
 	revoked := invite("Ann")
 	restoreOver(t, replaced, backup).Close() // now the backup has that invite
-	if _, err := old.Revoke(t.Context(), []string{revoked}, "host", ""); err != nil {
+	if _, err := old.Links.Revoke(t.Context(), []string{revoked}, "host", ""); err != nil {
 		t.Fatal(err)
 	}
 	newer := invite("Bob")
 	s := restoreOver(t, replaced, backup)
-	if _, err := s.UseLink(t.Context(), revoked, "", ""); !errors.Is(err, board.ErrEntryRevoked) {
+	if _, err := s.Links.Use(t.Context(), revoked, "", ""); !errors.Is(err, board.ErrEntryRevoked) {
 		t.Errorf("the revoked link gives %v", err)
 	}
 	mustUse(t, s, newer, "", "Bob")
@@ -106,19 +107,19 @@ func TestTheNewerRoomCodeOfDivergedBoardsWins(t *testing.T) {
 		setRoom := func(data *mem.Data, on bool) string {
 			time.Sleep(time.Second)
 			s := openInMode(t, data, "open")
-			if err := s.SetRoom(t.Context(), on, "host", ""); err != nil {
+			if err := s.Room.Set(t.Context(), on, "host", ""); err != nil {
 				t.Fatal(err)
 			}
-			return s.RoomSeed()
+			return s.Room.Seed()
 		}
 		replaced, backup := mem.NewData(), mem.NewData()
 		setRoom(replaced, false)
 		want := setRoom(backup, true)
-		if got := restoreOver(t, replaced, backup).RoomSeed(); got != want {
+		if got := restoreOver(t, replaced, backup).Room.Seed(); got != want {
 			t.Errorf("got the seed %q, want the backup's newer one", got)
 		}
 		want = setRoom(replaced, true)
-		if got := restoreOver(t, replaced, backup).RoomSeed(); got != want {
+		if got := restoreOver(t, replaced, backup).Room.Seed(); got != want {
 			t.Errorf("got the seed %q, want the replaced board's newer one", got)
 		}
 	})

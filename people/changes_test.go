@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -21,14 +22,14 @@ import (
 
 func rename(t *testing.T, s *Service, user board.UserID, name board.Name, want error) {
 	t.Helper()
-	if _, err := s.Rename(t.Context(), board.PersonChange{User: user, Name: name, By: "zoe"}); !errors.Is(err, want) {
+	if _, err := s.Names.Rename(t.Context(), board.PersonChange{User: user, Name: name, By: "zoe"}); !errors.Is(err, want) {
 		t.Fatalf("%s to %q: %v, want %v", user, name, err, want)
 	}
 }
 
 func erase(t *testing.T, s *Service, user board.UserID, want error) board.Name {
 	t.Helper()
-	entry, err := s.Erase(t.Context(), board.PersonChange{User: user, By: "zoe"})
+	entry, err := s.Erasures.Erase(t.Context(), board.PersonChange{User: user, By: "zoe"})
 	if !errors.Is(err, want) {
 		t.Fatalf("erase %s: %v, want %v", user, err, want)
 	}
@@ -65,12 +66,12 @@ func TestFormerNamesAreGoneWithinASecond(t *testing.T) {
 					<-time.After(time.Second)
 					wantName(t, there, user, name)
 					for text, want := range map[board.Name]board.UserID{name: user, "Slur": ""} {
-						if got, err := there.UserCalled(t.Context(), text); got != want && got != "Slur" || got == user && want == "" || err != nil {
+						if got, err := there.Directory.UserCalled(t.Context(), text); got != want && got != "Slur" || got == user && want == "" || err != nil {
 							t.Errorf("%q leads to %q, %v; want %q", text, got, err, want)
 						}
 					}
 					for _, text := range []board.UserID{"Slur", "SLUR", name.Short()} {
-						if _, err := there.ClaimName(t.Context(), visitor(2, text)); !errors.Is(err, board.ErrNameTaken) || text == "SLUR" && strings.Contains(err.Error(), "Slur") {
+						if _, err := there.Names.Claim(t.Context(), visitor(2, text)); !errors.Is(err, board.ErrNameTaken) || text == "SLUR" && strings.Contains(err.Error(), "Slur") {
 							t.Errorf("somebody else asks for %q: %v", text, err)
 						}
 					}
@@ -126,18 +127,18 @@ func TestErasureRemovesTheNameFromTheStore(t *testing.T) {
 		parts = append(parts, string(entry.Value))
 	}
 	stored := strings.Join(parts, "")
-	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, nameKeys("Slur")[0].Key+` {"erased":true}`) {
+	if strings.Contains(stored, "Slur") || strings.Contains(stored, c.Password) || !strings.Contains(stored, rows.NameKeys("Slur")[0].Key+` {"erased":true}`) {
 		t.Errorf("the store still has:\n%s", stored)
 	}
-	if again := erase(t, s, c.User, nil); again != label || !strings.HasPrefix(string(label), names.ErasedPrefix) || s.RoleOf(c.User) != board.RoleNone {
-		t.Errorf("erased as %q, then as %q, with the role %q", label, again, s.RoleOf(c.User))
+	if again := erase(t, s, c.User, nil); again != label || !strings.HasPrefix(string(label), names.ErasedPrefix) || s.Roles.Of(c.User) != board.RoleNone {
+		t.Errorf("erased as %q, then as %q, with the role %q", label, again, s.Roles.Of(c.User))
 	}
 	useFails(t, s, entry.ID, "", board.ErrEntryRevoked)
 	useFails(t, s, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "Slur", board.ErrNameTaken)
 	claim(t, s, board.Claim{User: c.User, Name: "Slur"}, board.ErrNameTaken)
 	rename(t, s, c.User, "Back", board.ErrRefused)
 	claim(t, s, visitor(1, "Back"), board.ErrRefused)
-	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User}); !errors.Is(err, board.ErrRefused) {
+	if _, err := s.Links.Replace(t.Context(), board.PersonChange{User: c.User}); !errors.Is(err, board.ErrRefused) {
 		t.Errorf("a new link for an erased player: %v", err)
 	}
 }
@@ -159,7 +160,7 @@ func TestErasureRemovesTheNetworkAfterADay(t *testing.T) {
 			<-time.After(45 * time.Second)
 			troll := board.Painter{ID: "troll"}
 			must(t, records.AddNetworks(t.Context(), []*board.Painter{&troll}))
-			if (troll.Network != "") != kept || s.RecentlyErased("troll") != kept {
+			if (troll.Network != "") != kept || s.Erasures.RecentlyErased("troll") != kept {
 				t.Errorf("the network is %q; want it kept: %v", troll.Network, kept)
 			}
 		}
@@ -184,7 +185,7 @@ func TestNewLinkKeepsEverythingButTheOldProofs(t *testing.T) {
 	old := claim(t, s, c, nil)
 	var signedOut []board.UserID
 	s.WatchRevoked(func(users []board.UserID) { signedOut = users })
-	entry, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User, By: "zoe"})
+	entry, err := s.Links.Replace(t.Context(), board.PersonChange{User: c.User, By: "zoe"})
 	if err != nil || entry.Name != "Ann" || entry.User != c.User || entry.AtMs != 5 || entry.WaitMs != 60_000 || !slices.Equal(signedOut, []board.UserID{c.User}) {
 		t.Fatalf("got %+v, %v, and %v is signed out", entry, err, signedOut)
 	}
@@ -193,7 +194,7 @@ func TestNewLinkKeepsEverythingButTheOldProofs(t *testing.T) {
 	useFails(t, other, old.ID, "", board.ErrEntryRevoked)
 	claim(t, other, c, board.ErrNameTaken)
 	useFails(t, openInMode(t, core, "invite"), entry.ID, "", board.ErrEntryExpired) // it is still a player's link, and no invite
-	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User, Link: old.ID, By: string(c.User)}); !errors.Is(err, board.ErrEntryRevoked) {
+	if _, err := s.Links.Replace(t.Context(), board.PersonChange{User: c.User, Link: old.ID, By: string(c.User)}); !errors.Is(err, board.ErrEntryRevoked) {
 		t.Errorf("the old link takes the name back: %v", err)
 	}
 }
@@ -204,12 +205,12 @@ func TestAccountsFollowThePerson(t *testing.T) {
 	c := visitor(1, "Ada")
 	c.Account = "discord:1"
 	claim(t, s, c, nil)
-	replaced, _ := s.ReplaceLink(t.Context(), board.PersonChange{User: c.User})
-	if entry, err := s.ByAccount(t.Context(), c.Account); entry.ID != replaced.ID || err != nil {
+	replaced, _ := s.Links.Replace(t.Context(), board.PersonChange{User: c.User})
+	if entry, err := s.Directory.ByAccount(t.Context(), c.Account); entry.ID != replaced.ID || err != nil {
 		t.Errorf("after a new link: %+v, %v", entry, err)
 	}
 	setRole(t, s, board.RoleRequest{Name: "Ada", Role: board.RoleHost, NewLink: true}, nil)
-	if entry, err := s.ByAccount(t.Context(), c.Account); !errors.Is(err, board.ErrEntryRevoked) {
+	if entry, err := s.Directory.ByAccount(t.Context(), c.Account); !errors.Is(err, board.ErrEntryRevoked) {
 		t.Errorf("after the name went to a host: %+v, %v", entry, err)
 	}
 }
@@ -224,7 +225,7 @@ func TestNamesOfAProvider(t *testing.T) {
 	rename(t, s, "bob", "robert", nil)
 	users := map[board.UserID]bool{}
 	for name, want := range map[board.UserID]board.UserID{"anna": "anon-1", "bob": "bob", "cy": "cy", "ann": "", "robert": ""} {
-		got, err := s.UserOfProvider(t.Context(), name)
+		got, err := s.Directory.UserOfProvider(t.Context(), name)
 		if err != nil || users[got] || got != want && (want != "" || !names.IsGenerated(got)) {
 			t.Errorf("%s is %q, %v; want %q, or else an anonymous user of its own", name, got, err, want)
 		}
@@ -245,7 +246,7 @@ func TestInvitesForRenamedPlayers(t *testing.T) {
 		t.Errorf("the invites are for %s", got)
 	}
 	for _, name := range []board.UserID{"Anna", "Robert", "ann", "bob"} {
-		if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{name}}); !errors.Is(err, board.ErrNameTaken) {
+		if _, err := s.Invites.Create(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{name}}); !errors.Is(err, board.ErrNameTaken) {
 			t.Errorf("another invite for %s: %v", name, err)
 		}
 	}
@@ -260,13 +261,13 @@ func TestSearchListsEverybodyOnce(t *testing.T) {
 	}
 	rename(t, s, "anon-1", "Robin", nil)
 	want[2] = "Robin"
-	if _, err := s.ReplaceLink(t.Context(), board.PersonChange{User: "anon-2"}); err != nil {
+	if _, err := s.Links.Replace(t.Context(), board.PersonChange{User: "anon-2"}); err != nil {
 		t.Fatal(err)
 	}
 	setRole(t, s, board.RoleRequest{Name: "player 3", Role: board.RoleModerator, Existing: true}, nil)
 	var got []board.UserID
 	for page, more := "", true; more; more = page != "" {
-		found, next, err := s.Search(t.Context(), func(*board.NameEntry) bool { return true }, page, 7)
+		found, next, err := s.Directory.Search(t.Context(), func(*board.NameEntry) bool { return true }, page, 7)
 		if err != nil || len(found) > 7 {
 			t.Fatal(len(found), err)
 		}
@@ -278,10 +279,10 @@ func TestSearchListsEverybodyOnce(t *testing.T) {
 	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 		t.Errorf("got %d names, want %d: %v", len(got), len(want), got)
 	}
-	if like, err := s.Like(t.Context(), "PLAYER l"); len(like) != 1 || like[0].Name != "Robin" || err != nil {
+	if like, err := s.Directory.Like(t.Context(), "PLAYER l"); len(like) != 1 || like[0].Name != "Robin" || err != nil {
 		t.Errorf("a former name finds %+v, %v", like, err)
 	}
-	if _, _, err := s.Search(t.Context(), nil, "made up", math.MaxInt); !errors.Is(err, board.ErrCursor) {
+	if _, _, err := s.Directory.Search(t.Context(), nil, "made up", math.MaxInt); !errors.Is(err, board.ErrCursor) {
 		t.Errorf("a page that is made up: %v", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -27,7 +28,7 @@ func visitor(n int, name board.UserID) board.Claim {
 
 func wantName(t *testing.T, s *Service, user board.UserID, want board.Name) {
 	t.Helper()
-	if got, err := s.NameOf(t.Context(), user); got != want || err != nil {
+	if got, err := s.Directory.NameOf(t.Context(), user); got != want || err != nil {
 		t.Errorf("%s is called %q (%v), want %q", user, got, err, want)
 	}
 }
@@ -84,16 +85,16 @@ func TestNodesRaceForNamesThatLookAlike(t *testing.T) {
 func takeInSomeWay(ctx context.Context, s *Service, c board.Claim) (board.NameEntry, error) {
 	switch name := c.Name; rand.IntN(4) {
 	case 0:
-		list, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, Names: []board.UserID{name}})
+		list, err := s.Invites.Create(ctx, board.InviteRequest{Count: 1, Names: []board.UserID{name}})
 		return append(list, board.NameEntry{})[0], err
 	case 1:
 		c.Name = "first name " + c.User
-		if _, err := s.ClaimName(ctx, c); err != nil {
+		if _, err := s.Names.Claim(ctx, c); err != nil {
 			return board.NameEntry{}, err
 		}
-		return s.Rename(ctx, board.PersonChange{User: c.User, Name: board.Name(name)})
+		return s.Names.Rename(ctx, board.PersonChange{User: c.User, Name: board.Name(name)})
 	}
-	return s.ClaimName(ctx, c)
+	return s.Names.Claim(ctx, c)
 }
 
 // When the store fails in the middle of a claim, nobody has half a name, and a retry on another node finishes the claim.
@@ -111,11 +112,11 @@ func TestClaimFailsAtEveryCommit(t *testing.T) {
 			}
 			return mem.Normal()
 		})
-		if _, err := openWith(t, Config{Store: st, SignIn: "accounts"}).ClaimName(t.Context(), c); errors.Is(err, store.ErrFull) != (working < commits) {
+		if _, err := openWith(t, Config{Store: st, SignIn: "accounts"}).Names.Claim(t.Context(), c); errors.Is(err, store.ErrFull) != (working < commits) {
 			t.Fatalf("%d commits work: %v", working, err)
 		}
 		other := openInMode(t, core, "accounts")
-		if _, err := other.ByAccount(t.Context(), c.Account); errors.Is(err, board.ErrEntryUnknown) != (working < commits) {
+		if _, err := other.Directory.ByAccount(t.Context(), c.Account); errors.Is(err, board.ErrEntryUnknown) != (working < commits) {
 			t.Errorf("%d commits work: the account gets %v", working, err)
 		}
 		retry := c
@@ -135,7 +136,7 @@ func TestProgramsGetTheirNamesAtTheirAddress(t *testing.T) {
 		if again := claim(t, s, board.Claim{Name: entry.Name, Address: "a"}, nil); again != entry {
 			t.Errorf("got %+v, then %+v", entry, again)
 		}
-		if owner, err := s.Owner(t.Context(), entry.FullName()); owner != entry || err != nil {
+		if owner, err := s.Directory.Owner(t.Context(), entry.FullName()); owner != entry || err != nil {
 			t.Errorf("%s belongs to %+v, %v", entry.Name, owner, err)
 		}
 		claim(t, s, board.Claim{Name: entry.Name, Address: "b"}, board.ErrNameTaken)
@@ -161,7 +162,7 @@ func TestLongNamesReserveTheirBeginning(t *testing.T) {
 		t.Errorf("got %+v", entry)
 	}
 	for _, name := range []board.Name{long, board.Name(long.Short())} {
-		if user, err := s.UserCalled(t.Context(), name); user != entry.User || err != nil {
+		if user, err := s.Directory.UserCalled(t.Context(), name); user != entry.User || err != nil {
 			t.Errorf("%s is %q, %v", name, user, err)
 		}
 	}
@@ -180,13 +181,14 @@ func TestClaimsCostNothingAtStartup(t *testing.T) {
 	st := mem.NewShared(core)
 	var readHold atomic.Bool // the only row that it may read
 	st.SetScript(func(c mem.Call) mem.Outcome {
-		isHold := c.Op == mem.OpRow && c.Partition == holdRow.Partition && readHold.CompareAndSwap(false, true)
+		isHold := c.Op == mem.OpRow && c.Partition == level.HoldRow.Partition && readHold.CompareAndSwap(false, true)
 		if c.Partition.Class == store.ClassClaims && !isHold {
 			t.Errorf("a starting node reads %s", c.Partition)
 		}
 		return mem.Normal()
 	})
-	if version := openWith(t, Config{Store: st}).registry.version; version != 1 {
+	openWith(t, Config{Store: st})
+	if version := core.Head(store.People()).Version; version != 1 {
 		t.Errorf("the journal has %d events, want only the upgrade", version)
 	}
 }
@@ -206,7 +208,7 @@ func TestFloodOfClaimsIsRefusedAndLogged(t *testing.T) {
 		const excess = 50
 		for i := range claimsWaitingMax + excess {
 			wg.Go(func() {
-				if _, err := s.ClaimName(t.Context(), visitor(i+1, board.UserID(fmt.Sprint("player ", i)))); errors.Is(err, board.ErrRegistryBusy) {
+				if _, err := s.Names.Claim(t.Context(), visitor(i+1, board.UserID(fmt.Sprint("player ", i)))); errors.Is(err, board.ErrRegistryBusy) {
 					busy.Add(1)
 				} else if err != nil {
 					t.Error(err)
@@ -228,12 +230,12 @@ func TestOneVisitorReservesOneName(t *testing.T) {
 		scriptCommits(st, math.MaxInt64, mem.Normal().After(time.Millisecond))
 		var wg sync.WaitGroup
 		for i := range 8 {
-			wg.Go(func() { _, _ = s.ClaimName(t.Context(), visitor(1, board.UserID(fmt.Sprint("name ", i)))) })
+			wg.Go(func() { _, _ = s.Names.Claim(t.Context(), visitor(1, board.UserID(fmt.Sprint("name ", i)))) })
 		}
 		wg.Wait()
 		reserved := 0
 		for i := range 8 {
-			if s.CheckFree(t.Context(), board.Name(fmt.Sprint("name ", i))) != nil {
+			if s.Names.CheckFree(t.Context(), board.Name(fmt.Sprint("name ", i))) != nil {
 				reserved++
 			}
 		}
@@ -256,7 +258,7 @@ func TestNewUsersClaimReadsOnlyTheName(t *testing.T) {
 			}
 			return mem.Normal()
 		})
-		s.NoteNewUser(c.User)
+		s.Directory.NoteNewUser(c.User)
 		claim(t, s, c, nil)
 		if wantName(t, s, c.User, "Ann"); reads.Load() != 1 {
 			t.Errorf("%d reads, want 1", reads.Load())
@@ -294,11 +296,11 @@ func dumpRows(core *mem.Data) string {
 func TestUpgradeComesWithTheFirstNewName(t *testing.T) {
 	st := storeWithEvent([]byte(`{"kind":"claimed","sign_in":"open","ids":["00000000000000aa"],"names":["bot"],"password":"hash","at_ms":1}`))
 	s := openWith(t, Config{Store: st, SignIn: "open"})
-	if entry := claim(t, s, board.Claim{Name: "bot", Password: "hash"}, nil); entry.ID != "00000000000000aa" || s.hasRows() {
-		t.Errorf("got %+v; upgraded: %v", entry, s.hasRows())
+	if entry := claim(t, s, board.Claim{Name: "bot", Password: "hash"}, nil); entry.ID != "00000000000000aa" || s.Level.HasRows() {
+		t.Errorf("got %+v; upgraded: %v", entry, s.Level.HasRows())
 	}
 	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Op == mem.OpCommit && c.Partition.Class == store.ClassClaims && !s.hasRows() {
+		if c.Op == mem.OpCommit && c.Partition.Class == store.ClassClaims && !s.Level.HasRows() {
 			t.Error("a row comes before the upgrade")
 		}
 		return mem.Normal()

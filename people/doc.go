@@ -1,18 +1,22 @@
-// Package people records who has which name and link, who has a role, and what players have reported. Together, these records are the registry.
-// The rest of a node knows a user only by a board.UserID, which never changes.
+// Package people records who has which name, link and role. Its Service also hands out the services of the packages
+// reports, bans and level, because all of them store their events in one journal.
 //
-// An entry (board.NameEntry) records that a user owns a name. It begins as a host's invite or as a player's claim. Package auth derives the
-// user's secret sign-in URL, the personal link, from the entry's ID. So "link" in this package means that ID.
-// A name of more than 48 bytes also has a short form, its beginning, because the protocols have no room for more (board.Name).
+// The rest of a node knows a user only by a board.UserID, which never changes. This package adds these terms:
 //
-// The registry has two parts (ADR 0023):
+//   - An entry (board.NameEntry) records that a user owns a name. It begins as an invite, which a host makes,
+//     or as a claim, which a player makes.
+//   - A link is an entry's ID. Package auth derives the user's secret sign-in URL from it.
+//   - The short form of a name is its first 48 bytes, because the protocols have no room for more (board.Name).
+//   - A sign-in mode is external if names come from an identity provider or a proxy.
 //
-//   - Rows hold what players claim. They are spread over 256 partitions and read on demand, so their number has no limit.
-//   - One journal of events holds everything else: invites, roles, revocations, renames, new links, erasures, reports,
-//     the history of bans, and bulk actions such as removals.
-//     Every node keeps it in memory as a Registry, and hears of new events within a second.
+// Entries are stored in two places (ADR 0023):
 //
-// The journal overrides the rows. So a cached row never needs to be invalidated. Only checks of proofs and changes by the staff read it again.
+//   - Rows hold what players claim (internal/rows). Nodes read them on demand, so their number has no limit.
+//   - The journal holds everything else (internal/event). Every node applies its events to a registry in memory
+//     (internal/registry), and hears of new events within a second.
 //
-// Begin with Service.ClaimName, then read Registry.
+// The journal overrides the rows. So a cached row never needs to be invalidated.
+// Only sign-ins without a token, and changes by the staff, read it again.
+//
+// Begin with Service, then read Names.Claim.
 package people

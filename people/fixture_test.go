@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -44,7 +45,7 @@ func makeInvites(t testing.TB, s *Service, r board.InviteRequest) []board.NameEn
 	if len(r.Names) > 0 {
 		r.Count = len(r.Names)
 	}
-	list, err := s.CreateInvites(t.Context(), r)
+	list, err := s.Invites.Create(t.Context(), r)
 	if err != nil || len(list) != r.Count {
 		t.Fatalf("got %d invites, %v; want %d", len(list), err, r.Count)
 	}
@@ -53,14 +54,14 @@ func makeInvites(t testing.TB, s *Service, r board.InviteRequest) []board.NameEn
 
 func mustUse(t testing.TB, s *Service, id string, name board.Name, want board.UserID) {
 	t.Helper()
-	if got, err := s.UseLink(t.Context(), id, "", name); err != nil || got.Name != want || got.UsedMs == 0 {
+	if got, err := s.Links.Use(t.Context(), id, "", name); err != nil || got.Name != want || got.UsedMs == 0 {
 		t.Fatalf("%s as %q: got %+v, %v; want %q", id, name, got, err, want)
 	}
 }
 
 func useFails(t testing.TB, s *Service, id string, name board.Name, want error) {
 	t.Helper()
-	if got, err := s.UseLink(t.Context(), id, "", name); !errors.Is(err, want) || got != (board.NameEntry{}) {
+	if got, err := s.Links.Use(t.Context(), id, "", name); !errors.Is(err, want) || got != (board.NameEntry{}) {
 		t.Fatalf("%s as %q: got %+v, %v; want %v", id, name, got, err, want)
 	}
 }
@@ -88,18 +89,25 @@ func storeWithEvent(value []byte) *mem.Store {
 // checkUser returns nil if the name has a valid entry on a node that has read all events.
 func checkUser(t testing.TB, s *Service, name board.Name) error {
 	t.Helper()
-	if err := s.refresh(t.Context(), s.submitPublic); err != nil {
+	if err := s.journal.Refresh(t.Context(), event.PublicQueue); err != nil {
 		return err
 	}
-	_, err := s.Owner(t.Context(), name)
+	_, err := s.Directory.Owner(t.Context(), name)
 	return err
 }
 
 func entries(t testing.TB, s *Service) []board.NameEntry {
 	t.Helper()
-	list, err := s.Entries(t.Context())
+	list, err := s.Directory.Entries(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	return list
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Error(err)
+	}
 }

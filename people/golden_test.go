@@ -74,46 +74,48 @@ func succeeds(t *testing.T) func(any, error) {
 	}
 }
 
+func inHours(n int) int64 { return time.Now().Add(time.Duration(n) * time.Hour).UnixMilli() }
+
 // writeBesideOlderNode writes the events that 0.2.0 can read.
 func writeBesideOlderNode(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
 	s := openBesideOlderNode(t, data)
-	ok(s.ClaimName(ctx, board.Claim{Name: "Old Ann", SinceMs: 5, WaitMs: 7}))
-	ok(s.ClaimName(ctx, board.Claim{Name: "Old Bot", Password: "hash"}))
-	ok(s.ClaimName(ctx, board.Claim{Name: "Old Acc", Account: "oidc 1"}))
-	ok(s.UseLink(ctx, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "anon-1", "Old Ida"))
-	ok(s.UseHostLink(ctx, "00000000000000bb", "Old Ann", "Old Ann"))
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "Old Ida", Role: board.RoleModerator, NewLink: true}))
+	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Ann", SinceMs: 5, WaitMs: 7}))
+	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Bot", Password: "hash"}))
+	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Acc", Account: "oidc 1"}))
+	ok(s.Links.Use(ctx, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "anon-1", "Old Ida"))
+	ok(s.Roles.UseHostLink(ctx, "00000000000000bb", "Old Ann", "Old Ann"))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Old Ida", Role: board.RoleModerator, NewLink: true}))
 }
 
 func writeNamesAndLinks(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
 	s := openInMode(t, data, "open")
 	for i, name := range []board.UserID{"Ann", "Bob", "Cy", "Dee", "Eve", "Fay"} {
-		ok(s.ClaimName(ctx, visitor(i+1, name)))
+		ok(s.Names.Claim(ctx, visitor(i+1, name)))
 	}
-	ok(s.UseHostLink(ctx, "00000000000000cc", "anon-1", "Ann"))
+	ok(s.Roles.UseHostLink(ctx, "00000000000000cc", "anon-1", "Ann"))
 	unnamed := makeInvites(t, s, board.InviteRequest{Count: 3, ExpiresMs: inHours(1), Why: `<b> & "é"`})
 	named := makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Gus", "Hal"}})
-	ok(s.UseLink(ctx, unnamed[0].ID, "anon-7", "Ida"))
-	ok(s.UseLink(ctx, unnamed[1].ID, "", "Jo"))
-	ok(s.UseLink(ctx, named[0].ID, "", ""))
+	ok(s.Links.Use(ctx, unnamed[0].ID, "anon-7", "Ida"))
+	ok(s.Links.Use(ctx, unnamed[1].ID, "", "Jo"))
+	ok(s.Links.Use(ctx, named[0].ID, "", ""))
 
 	moderator := board.RoleModerator
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "Mo", Role: moderator, ExpiresMs: inHours(2), By: "zoe", Why: "new"}))
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "Bob", Role: moderator, Existing: true, By: "zoe", Why: "a row"}))
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "Bob", By: "zoe"}))
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "Cy", Role: board.RoleHost, NewLink: true}))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Mo", Role: moderator, ExpiresMs: inHours(2), By: "zoe", Why: "new"}))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Bob", Role: moderator, Existing: true, By: "zoe", Why: "a row"}))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Bob", By: "zoe"}))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Cy", Role: board.RoleHost, NewLink: true}))
 
-	ok(s.ReplaceLink(ctx, board.PersonChange{User: "anon-4", By: "anon-4"}))
-	ok(s.ReplaceLink(ctx, board.PersonChange{User: "Mo", By: "zoe", Why: "lost", Staff: true}))
-	ok(s.Rename(ctx, board.PersonChange{User: "anon-4", Name: "Dora", By: "zoe", Why: "rude", Staff: true}))
-	ok(s.Erase(ctx, board.PersonChange{User: "anon-4", By: "anon-4"}))
-	ok(s.Erase(ctx, board.PersonChange{User: "Jo", By: "zoe", Why: "asked", Staff: true}))
-	ok(s.Revoke(ctx, []string{"Gus", "Hal"}, "zoe", "spam"))
-	ok(s.Revoke(ctx, []string{unnamed[2].ID, "Eve"}, "zoe", "", "anon-9"))
-	ok(nil, s.SetRoom(ctx, true, "zoe", "a raid"))
-	ok(nil, s.SetRoom(ctx, false, "zoe", ""))
+	ok(s.Links.Replace(ctx, board.PersonChange{User: "anon-4", By: "anon-4"}))
+	ok(s.Links.Replace(ctx, board.PersonChange{User: "Mo", By: "zoe", Why: "lost", Staff: true}))
+	ok(s.Names.Rename(ctx, board.PersonChange{User: "anon-4", Name: "Dora", By: "zoe", Why: "rude", Staff: true}))
+	ok(s.Erasures.Erase(ctx, board.PersonChange{User: "anon-4", By: "anon-4"}))
+	ok(s.Erasures.Erase(ctx, board.PersonChange{User: "Jo", By: "zoe", Why: "asked", Staff: true}))
+	ok(s.Links.Revoke(ctx, []string{"Gus", "Hal"}, "zoe", "spam"))
+	ok(s.Links.Revoke(ctx, []string{unnamed[2].ID, "Eve"}, "zoe", "", "anon-9"))
+	ok(nil, s.Room.Set(ctx, true, "zoe", "a raid"))
+	ok(nil, s.Room.Set(ctx, false, "zoe", ""))
 
 	inviteMode := openInMode(t, data, "invite")
 	makeInvites(t, inviteMode, board.InviteRequest{Names: []board.UserID{"Kim", "Fay"}})
@@ -123,36 +125,38 @@ func writeUnderProvider(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
 	storeHold(t, data, "0.3.0")
 	s := openInMode(t, data, "jwt")
-	ok(s.FinishUpgrade(ctx, "zoe", "it works"))
-	ok(s.SetRole(ctx, board.RoleRequest{Name: "joe", Role: board.RoleModerator}))
-	ok(s.Rename(ctx, board.PersonChange{User: "joe", Name: "joseph", By: "zoe"}))
-	ok(s.Revoke(ctx, nil, "zoe", "", "kay", "lee"))
-	ok(s.ReplaceLink(ctx, board.PersonChange{User: "kay", By: "zoe", Staff: true}))
+	ok(s.Level.FinishUpgrade(ctx, "zoe", "it works"))
+	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "joe", Role: board.RoleModerator}))
+	ok(s.Names.Rename(ctx, board.PersonChange{User: "joe", Name: "joseph", By: "zoe"}))
+	ok(s.Links.Revoke(ctx, nil, "zoe", "", "kay", "lee"))
+	ok(s.Links.Replace(ctx, board.PersonChange{User: "kay", By: "zoe", Staff: true}))
 }
 
 func writeModeration(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
 	s := openWith(t, Config{Store: mem.NewShared(data), Epoch: 7, CreatedMs: 3})
-	ok(s.UseHostLink(ctx, "00000000000000dd", "anon-20", "Pat"))
-	ok(nil, s.AddReport(ctx, board.Report{Reporter: "ann", User: "troll", X: 1, Y: 2, Reason: "text", Text: "<rude>"}))
-	ok(nil, s.AddReport(ctx, board.Report{Reporter: "bob", User: "troll", Reason: "bot"}))
-	report := s.Reports()[0].ID
-	ok(nil, s.SettleByJob(ctx, report, board.Job{ID: "job", By: "Mo"}))
-	ok(nil, s.ReopenReports(ctx, func(string) bool { return true }))
-	ok(s.SettleReport(ctx, report, board.ReportDismissed, "Mo"))
+	ok(s.Roles.UseHostLink(ctx, "00000000000000dd", "anon-20", "Pat"))
+	ok(nil, s.Reports.Add(ctx, board.Report{Reporter: "ann", User: "troll", X: 1, Y: 2, Reason: "text", Text: "<rude>"}))
+	ok(nil, s.Reports.Add(ctx, board.Report{Reporter: "bob", User: "troll", Reason: "bot"}))
+	report := s.Reports.List()[0].ID
+	ok(nil, s.Reports.SettleByJob(ctx, report, board.Job{ID: "job", By: "Mo"}))
+	ok(nil, s.Reports.Reopen(ctx, func(string) bool { return true }))
+	ok(s.Reports.Settle(ctx, report, board.ReportDismissed, "Mo"))
 
 	ban := board.Ban{User: "troll", UntilMs: inHours(1), By: "Mo", Why: "note", Reason: "spam"}
-	ok(nil, s.RecordBan(ctx, ban, board.Ban{User: "troll", UntilMs: 9, AtMs: 1}))
-	ok(nil, s.RecordBan(ctx, board.Ban{User: "bob", By: "Mo"}, board.Ban{User: "bob"}))
-	ok(nil, s.RecordFoundBans(ctx, []board.Ban{{User: "eve", UntilMs: 9, By: "root", AtMs: 2}}))
-	removal := remove(t, s, removalOf("Mo", inHours(2), "eve", "mal"))
-	ok(nil, s.FinishBulk(ctx, s.BulkActions()[0].AtMs))
-	ok(nil, s.UndoRemoval(ctx, board.BulkAction{Removal: removal, By: "Mo"}))
-	ok(s.UndoModerator(ctx, board.BulkAction{Moderator: "Mo", By: "Pat", SinceMs: 1}, nil, nil))
+	ok(nil, s.Bans.Record(ctx, ban, board.Ban{User: "troll", UntilMs: 9, AtMs: 1}))
+	ok(nil, s.Bans.Record(ctx, board.Ban{User: "bob", By: "Mo"}, board.Ban{User: "bob"}))
+	ok(nil, s.Bans.RecordFound(ctx, []board.Ban{{User: "eve", UntilMs: 9, By: "root", AtMs: 2}}))
+	scope := board.RemovalScope{Rect: board.Rect{Width: 9, Height: 9}, SinceMs: 5, BanUntilMs: inHours(2)}
+	removal, err := s.Bulk.BeginRemoval(ctx, board.BulkAction{By: "Mo", Users: []board.UserID{"eve", "mal"}, Scope: scope})
+	must(t, err)
+	ok(nil, s.Bulk.Finish(ctx, s.Bulk.Actions()[0].AtMs))
+	ok(nil, s.Bulk.UndoRemoval(ctx, board.BulkAction{Removal: removal, By: "Mo"}))
+	ok(s.Bulk.UndoModerator(ctx, board.BulkAction{Moderator: "Mo", By: "Pat", SinceMs: 1}, nil, nil))
 
 	end := board.Job{ID: "end", EndsEvent: 2}
-	ok(nil, s.CorrectEvent(ctx, 0, end, board.EventCorrection{Title: new("Spring")}, "Pat", "a typo"))
-	ok(nil, s.CorrectEvent(ctx, 5, end, board.EventCorrection{Hidden: new(true)}, "Pat", ""))
+	ok(nil, s.Corrections.Correct(ctx, 0, end, board.EventCorrection{Title: new("Spring")}, "Pat", "a typo"))
+	ok(nil, s.Corrections.Correct(ctx, 5, end, board.EventCorrection{Hidden: new(true)}, "Pat", ""))
 }
 
 // writeRestore restores a backup over a board on which somebody else has one of its names.
@@ -188,28 +192,28 @@ func TestStoredEventsKeepTheirMeaning(t *testing.T) {
 // describeAll returns what a service says about its journal, one fact on a line.
 func describeAll(t *testing.T, s *Service) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "level %d, room %q, had a host: %t\n", s.Upgrade().Level, s.RoomSeed(), s.HadHost())
+	fmt.Fprintf(&b, "level %d, room %q, had a host: %t\n", s.Level.Report().Level, s.Room.Seed(), s.Roles.HadHost())
 	for _, entry := range entries(t, s) {
-		fmt.Fprintf(&b, "entry %v, replaced: %t, locked out: %t\n", entry, s.LinkReplaced(entry.User), s.LockedOut(entry.User))
+		fmt.Fprintf(&b, "entry %v, replaced: %t, locked out: %t\n", entry, s.Directory.LinkReplaced(entry.User), s.Directory.LockedOut(entry.User))
 	}
-	for _, user := range s.Erased() {
-		fmt.Fprintln(&b, "erased", user, s.ErasedAtMs(user))
+	for _, user := range s.Erasures.Erased() {
+		fmt.Fprintln(&b, "erased", user, s.Erasures.ErasedAtMs(user))
 	}
 	for _, action := range s.Actions() {
 		fmt.Fprintln(&b, "action", action)
 	}
-	for _, report := range s.Reports() {
+	for _, report := range s.Reports.List() {
 		fmt.Fprintf(&b, "report %q\n", fmt.Sprint(report))
 	}
-	for _, ban := range s.SingleBans(nil) {
-		fmt.Fprintln(&b, "ban", ban, "now", s.RecordedBan(ban.User))
+	for _, ban := range s.Bans.Single(nil) {
+		fmt.Fprintln(&b, "ban", ban, "now", s.Bans.Recorded(ban.User))
 	}
-	for _, action := range s.BulkActions() {
+	for _, action := range s.Bulk.Actions() {
 		fmt.Fprintln(&b, "bulk action", action)
 	}
-	for _, c := range s.Corrections() {
+	for _, c := range s.Corrections.All() {
 		fmt.Fprintln(&b, "correction", c.EndJob, c.Number, c.StartMs, c.AtMs, c.By, c.Title != nil, c.Hidden != nil)
 	}
-	fmt.Fprintln(&b, "changes of what is hidden:", s.HidingRevision())
+	fmt.Fprintln(&b, "changes of what is hidden:", s.Hiding.Revision())
 	return b.String()
 }

@@ -30,19 +30,19 @@ func TestHoldBindsNodesThatRunAlready(t *testing.T) {
 		data := mem.NewData()
 		asked, idle := openInMode(t, data, "open"), openInMode(t, data, "open")
 		storeHold(t, data, "0.3.0")
-		if err := asked.UseFeature(t.Context(), feature.ListedGroups); !errors.Is(err, feature.ErrHeld) {
+		if err := asked.Level.UseFeature(t.Context(), feature.ListedGroups); !errors.Is(err, feature.ErrHeld) {
 			t.Errorf("got %v, want ErrHeld", err)
 		}
 		time.Sleep(2 * journal.PollEvery)
-		if got := idle.Upgrade(); got.HeldFor != "0.3.0" || got.OldestRelease != "0.2.0" {
+		if got := idle.Level.Report(); got.HeldFor != "0.3.0" || got.OldestRelease != "0.2.0" {
 			t.Errorf("the idle node reports %+v", got)
 		}
 
-		if _, err := asked.FinishUpgrade(t.Context(), "zoe", ""); err != nil {
+		if _, err := asked.Level.FinishUpgrade(t.Context(), "zoe", ""); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * journal.PollEvery)
-		if got := idle.Upgrade(); got.HeldFor != "" || got.OldestRelease != "0.5.0" || len(got.Waiting) > 0 {
+		if got := idle.Level.Report(); got.HeldFor != "" || got.OldestRelease != "0.5.0" || len(got.Waiting) > 0 {
 			t.Errorf("after the upgrade, the idle node reports %+v", got)
 		}
 	})
@@ -54,7 +54,7 @@ func TestHoldForTheOldestReleaseCounts(t *testing.T) {
 		for _, number := range order {
 			storeHold(t, data, number)
 		}
-		if got := openInMode(t, data, "open").Upgrade().HeldFor; got != "0.2.0" {
+		if got := openInMode(t, data, "open").Level.Report().HeldFor; got != "0.2.0" {
 			t.Errorf("after %v, the board is held for %q", order, got)
 		}
 	}
@@ -70,8 +70,8 @@ func TestLevelStaysIfTheHoldCannotBeRead(t *testing.T) {
 		}
 		return mem.Normal()
 	})
-	if err := s.UseFeature(t.Context(), feature.ListedGroups); !errors.Is(err, store.ErrBusy) || s.level() != 0 {
-		t.Errorf("got %v and level %d", err, s.level())
+	if err := s.Level.UseFeature(t.Context(), feature.ListedGroups); !errors.Is(err, store.ErrBusy) || s.Level.Current() != 0 {
+		t.Errorf("got %v and level %d", err, s.Level.Current())
 	}
 }
 
@@ -79,8 +79,8 @@ func TestNewcomersGetNamesWhileTheBoardIsHeldFor020(t *testing.T) {
 	data := mem.NewData()
 	storeHold(t, data, "0.2.0")
 	s := openInMode(t, data, "open")
-	if ann := claim(t, s, board.Claim{Name: "Ann"}, nil); ann.User != "Ann" || s.level() != 0 {
-		t.Errorf("got %+v and level %d", ann, s.level())
+	if ann := claim(t, s, board.Claim{Name: "Ann"}, nil); ann.User != "Ann" || s.Level.Current() != 0 {
+		t.Errorf("got %+v and level %d", ann, s.Level.Current())
 	}
 }
 
@@ -88,14 +88,14 @@ func TestUpgradeCannotFinishBesideAnOlderNode(t *testing.T) {
 	data := mem.NewData()
 	storeHold(t, data, "0.3.0")
 	s := openBesideOlderNode(t, data)
-	_, err := s.FinishUpgrade(t.Context(), "zoe", "")
-	if !errors.Is(err, feature.ErrWaiting) || s.Upgrade().HeldFor != "0.3.0" {
-		t.Errorf("got %v and %+v", err, s.Upgrade())
+	_, err := s.Level.FinishUpgrade(t.Context(), "zoe", "")
+	if !errors.Is(err, feature.ErrWaiting) || s.Level.Report().HeldFor != "0.3.0" {
+		t.Errorf("got %v and %+v", err, s.Level.Report())
 	}
 }
 
 func TestFinishingWithoutAHoldKeepsTheWayBack(t *testing.T) {
-	got, err := open(t, mem.New()).FinishUpgrade(t.Context(), "zoe", "")
+	got, err := open(t, mem.New()).Level.FinishUpgrade(t.Context(), "zoe", "")
 	if err != nil || got.Level != 0 {
 		t.Errorf("got %+v, %v", got, err)
 	}

@@ -34,7 +34,7 @@ func TestInterruptedReadKeepsItsEvents(t *testing.T) {
 	s.WatchRevoked(func(users []board.UserID) { signedOut <- users })
 	invite := makeInvites(t, s, board.InviteRequest{Count: 1})[0]
 	mustUse(t, s, invite.ID, "Ann", "Ann")
-	if revoked, err := s.Revoke(t.Context(), []string{"Ann"}, "zoe", ""); err != nil || len(revoked) != 1 {
+	if revoked, err := s.Links.Revoke(t.Context(), []string{"Ann"}, "zoe", ""); err != nil || len(revoked) != 1 {
 		t.Fatalf("revoked %v, %v", revoked, err)
 	}
 	if len(signedOut) == 0 || !slices.Equal(<-signedOut, []board.UserID{"Ann"}) {

@@ -2,109 +2,138 @@ package people
 
 import (
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/registry"
+	"github.com/placed-board/placed/people/internal/rows"
 )
 
-// CreateInvites makes invites, all of them or none. A host may hand out names that were claimed in another sign-in mode.
-func (s *Service) CreateInvites(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error) {
-	e := event{Kind: kindCreated, ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}
-	for range r.Count {
-		e.IDs = append(e.IDs, randomHex(idBytes))
-	}
-	for _, name := range r.Names {
-		e.Names = append(e.Names, board.Name(name))
-	}
-	create := func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }
-	var err error
-	if len(e.Names) > 0 {
-		e.Users, err = s.reserveInvites(ctx, e)
-	}
-	if err == nil {
-		err = s.submit(ctx, create)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return s.described(ctx, e.IDs), nil
+// CountMax is how many valid invites a board may have. Claims do not count, and neither do revoked or expired invites.
+const CountMax = registry.InvitesMax
+
+// Invites makes and lists the entries that hosts and operators hand out.
+type Invites struct {
+	journal   *event.Journal
+	registry  *registry.Registry // guarded by the journal's lock
+	directory *Directory
+	reserver  *reserver
 }
 
-// createInvites checks an event that creates invites, and returns it with its time.
-func (reg *Registry) createInvites(e event, nowMs int64) (*event, error) {
-	if err := reg.checkCapacity(len(e.IDs), nowMs); err != nil {
-		return nil, err
+// Create makes invites, all of them or none. The request has a name for each invite, or no names.
+// A host may hand out names that were claimed in another sign-in mode.
+func (iv *Invites) Create(ctx context.Context, r board.InviteRequest) ([]board.NameEntry, error) {
+	named := len(r.Names) > 0
+	if named && len(r.Names) != r.Count {
+		return nil, fmt.Errorf("people: %d names for %d invites", len(r.Names), r.Count)
 	}
-	requested := names.NewIndex()
-	for i, name := range e.Names {
-		if like := requested.Like(name); len(like) > 0 {
-			return nil, takenError(name, like[0])
+	created := event.Created{ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}
+	var ids []string
+	for i := range r.Count {
+		invite := event.NewEntry{ID: event.NewID()}
+		if named {
+			invite.Owner.Name = board.Name(r.Names[i])
 		}
-		requested.Add(name)
-		reassigned := func(user board.UserID, theirs board.Name) bool {
-			return user == at(e.Users, i) && reg.byUser[user] == nil || reg.canReassign(person{user: user}, theirs, nowMs)
-		}
-		if err := reg.names.checkFree(name, reassigned); err != nil {
+		created.Entries = append(created.Entries, invite)
+		ids = append(ids, invite.ID)
+	}
+	if named {
+		if err := iv.reserveNames(ctx, &created); err != nil {
 			return nil, err
 		}
 	}
-	e.AtMs = nowMs
-	return &e, nil
-}
-
-// canReassign reports whether a host may give out a person's current name again, because their entry has expired or is from another sign-in mode.
-func (reg *Registry) canReassign(p person, name board.Name, nowMs int64) bool {
-	entry := reg.entryOf(p)
-	return entry != nil && (entry.Expired(nowMs) || !reg.validInMode(entry)) && !reg.names.isErased(p.user) && names.Alike(reg.nameOf(p), name)
-}
-
-// reserveInvites reserves the names in an event that creates invites. It returns the event's Users: those whose names are handed out again.
-func (s *Service) reserveInvites(ctx context.Context, e event) ([]board.UserID, error) {
-	if err := s.refresh(ctx, s.submit); err != nil {
-		return nil, err
-	}
-	nowMs := time.Now().UnixMilli()
-	users, wanted := make([]board.UserID, len(e.Names)), make([]*reservation, len(e.Names))
-	err := forEach(len(e.Names), func(i int) (err error) {
-		name := e.Names[i]
-		wanted[i] = &reservation{name: name, shares: func(ctx context.Context, other holder) (bool, error) {
-			p, err := s.person(ctx, other.User)
-			return other.User != "" && other.User == users[i] || read(s, func(reg *Registry) bool { return reg.canReassign(p, name, nowMs) }), err
-		}}
-		users[i], err = s.earlierUser(ctx, name)
-		return err
+	err := iv.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+		return iv.registry.DecideInvites(created, nowMs)
 	})
 	if err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(users, func(user board.UserID) bool { return user != "" }) {
-		e.Users = users
-	}
-	if err := s.dryRun(func(reg *Registry, nowMs int64) (*event, error) { return reg.createInvites(e, nowMs) }); err != nil {
-		return nil, err
-	}
-	if _, tooLarge := e.encode(); tooLarge != nil {
-		return nil, tooLarge
-	}
-	return e.Users, s.reserve(ctx, wanted...)
+	return iv.directory.describeLinks(ctx, ids), nil
 }
 
-// earlierUser returns the user who has a name, if an invite may hand it out. That is somebody whose link has expired or is from another
-// sign-in mode, or a renamed user without an entry. The result is "" if the name is new.
-func (s *Service) earlierUser(ctx context.Context, name board.Name) (board.UserID, error) {
-	p, err := s.find(ctx, name)
+// reserveNames reserves the names of new invites. If a name is handed out again, it sets the invite's Owner.User.
+func (iv *Invites) reserveNames(ctx context.Context, created *event.Created) error {
+	if err := iv.journal.Refresh(ctx, event.StaffQueue); err != nil {
+		return err
+	}
+	nowMs := time.Now().UnixMilli()
+	err := inParallel(len(created.Entries), func(i int) (err error) {
+		owner := &created.Entries[i].Owner
+		owner.User, err = iv.earlierUser(ctx, owner.Name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	// A reservation cannot be undone, so all that may refuse the invites comes first.
+	_, err = iv.journal.DryRun(func(nowMs int64) (*event.Event, error) {
+		return iv.registry.DecideInvites(*created, nowMs)
+	})
+	if err != nil {
+		return err
+	}
+	if _, tooLarge := event.Encode(&event.Event{Body: *created}); tooLarge != nil {
+		return tooLarge
+	}
+
+	var wanted []reservation
+	for _, invite := range created.Entries {
+		wanted = append(wanted, iv.reservationFor(invite.Owner, nowMs))
+	}
+	return iv.reserver.reserve(ctx, wanted...)
+}
+
+// earlierUser returns the user who has a name, if an invite may hand it out. That is somebody whose link has expired or
+// is from another sign-in mode, or a renamed user without an entry. The result is "" if the name is new.
+func (iv *Invites) earlierUser(ctx context.Context, name board.Name) (board.UserID, error) {
+	p, err := iv.directory.find(ctx, name)
 	if err != nil {
 		return "", err
 	}
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	switch reg := s.registry; {
-	case reg.entryOf(p) == nil && reg.names.current[p.user] == name, reg.canReassign(p, name, time.Now().UnixMilli()):
-		return p.user, nil
-	case reg.entryOf(p) != nil:
-		return "", takenError(name, "")
+	iv.journal.RLock()
+	defer iv.journal.RUnlock()
+	if iv.registry.EntryOf(p) == nil {
+		if iv.registry.Names.Current(p.User) == name {
+			return p.User, nil
+		}
+		return "", nil
 	}
-	return "", nil
+	if iv.registry.CanReassign(p, name, time.Now().UnixMilli()) {
+		return p.User, nil
+	}
+	return "", registry.TakenError(name)
+}
+
+// reservationFor returns the reservation of an invite's name.
+// The name's rows may belong to the invited user, or to somebody whose name may be given out again.
+func (iv *Invites) reservationFor(invited event.Owner, nowMs int64) reservation {
+	mayShare := func(ctx context.Context, other rows.Holder) (bool, error) {
+		p, err := iv.directory.getPerson(ctx, other.User)
+		if err != nil {
+			return false, err
+		}
+		if other.User != "" && other.User == invited.User {
+			return true, nil
+		}
+		iv.journal.RLock()
+		defer iv.journal.RUnlock()
+		return iv.registry.CanReassign(p, invited.Name, nowMs), nil
+	}
+	return reservation{name: invited.Name, mayShare: mayShare}
+}
+
+// List returns the entries that hosts and operators have made, oldest first.
+func (iv *Invites) List(ctx context.Context) []board.NameEntry {
+	var ids []string
+	iv.journal.RLock()
+	for _, entry := range iv.registry.Entries() {
+		if registry.IsInvite(entry) {
+			ids = append(ids, entry.ID)
+		}
+	}
+	iv.journal.RUnlock()
+	return iv.directory.describeLinks(ctx, ids)
 }

@@ -2,6 +2,7 @@ package people
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,21 +42,25 @@ func TestVersion020CanReadNamesOfAnUpgrade(t *testing.T) {
 		claim(t, s, board.Claim{Name: "Acc", Account: "oidc 1"}, nil)
 	}
 	makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Gus"}})
-	guest, errGuest := s.UseLink(ctx, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "anon-1", "Ida")
-	host, errHost := s.UseHostLink(ctx, "00000000000000bb", "Ann", "Ann")
-	_, errRole := s.SetRole(ctx, board.RoleRequest{Name: "Mo", Role: board.RoleModerator})
+	guest, errGuest := s.Links.Use(ctx, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "anon-1", "Ida")
+	host, errHost := s.Roles.UseHostLink(ctx, "00000000000000bb", "Ann", "Ann")
+	_, errRole := s.Roles.Set(ctx, board.RoleRequest{Name: "Mo", Role: board.RoleModerator})
 	if err := errors.Join(errGuest, errHost, errRole); err != nil || guest.User != "Ida" || host.User != "Ann" {
 		t.Fatalf("got %+v and %+v: %v", guest, host, err)
 	}
 
 	long := board.UserID(strings.Repeat("語", 20))
 	claim(t, s, board.Claim{Name: long}, feature.ErrWaiting)
-	if _, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, Names: []board.UserID{long}}); !errors.Is(err, feature.ErrWaiting) {
+	if _, err := s.Invites.Create(ctx, board.InviteRequest{Count: 1, Names: []board.UserID{long}}); !errors.Is(err, feature.ErrWaiting) {
 		t.Errorf("an invite with a long name: %v", err)
 	}
 	for entry := range s.cfg.Store.Journal(ctx, store.People(), 1) {
-		e, err := decode(entry.Value)
-		if err != nil || !slices.Contains([]kind{kindClaimed, kindCreated, kindLinkUsed, kindFirstHost}, e.Kind) || len(e.Users) > 0 {
+		var e struct {
+			Kind  string
+			Users []string
+		}
+		err := json.Unmarshal(entry.Value, &e)
+		if err != nil || !slices.Contains([]string{"claimed", "made", "taken", "hosted"}, e.Kind) || len(e.Users) > 0 {
 			t.Errorf("0.2.0 would misread %s", entry.Value)
 		}
 	}
@@ -73,7 +78,7 @@ func TestNoNameIsGivenTwiceWhileTheLevelRises(t *testing.T) {
 				wg.Go(func() {
 					time.Sleep(time.Duration(i * round % 3))
 					name := board.UserID([]string{"ann", "ANN"}[i%2] + fmt.Sprint(i/2+2))
-					if _, err := nodes[i%2].ClaimName(t.Context(), board.Claim{Name: name}); err == nil {
+					if _, err := nodes[i%2].Names.Claim(t.Context(), board.Claim{Name: name}); err == nil {
 						owners[i/2].Add(1)
 					} else if !errors.Is(err, board.ErrNameTaken) {
 						t.Error(err)

@@ -2,154 +2,102 @@ package people
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/registry"
+	"github.com/placed-board/placed/people/internal/rows"
+	"github.com/placed-board/placed/people/level"
 )
 
-// UseLink returns the entry of a link. An invite without a name gets the given one at its first use.
+// Links signs people in by their links, and replaces and revokes links.
+type Links struct {
+	journal   *event.Journal
+	registry  *registry.Registry // guarded by the journal's lock
+	rows      *rows.Table
+	directory *Directory
+	level     *level.Service
+	reserver  *reserver
+	changer   *personChanger
+	gate      *claimGate
+	signIn    string
+}
+
+// Use returns the entry of a link. An invite without a name gets the given one at its first use.
 // user is then the ID that the guest has had so far; "" makes the name the ID.
-func (s *Service) UseLink(ctx context.Context, id string, user board.UserID, name board.Name) (board.NameEntry, error) {
-	p, entry, err := s.byLink(ctx, id)
-	if err == nil && (entry == nil || entry.UsedMs == 0) { // another node may have newer events
-		if err = s.refresh(ctx, s.submitPublic); err == nil {
-			p, entry, err = s.byLink(ctx, id)
-		}
-	}
-	if err == nil {
-		err = read(s, func(reg *Registry) error { return reg.check(entry, time.Now().UnixMilli()) })
+func (l *Links) Use(ctx context.Context, id string, user board.UserID, name board.Name) (board.NameEntry, error) {
+	p, entry, err := l.validEntry(ctx, id)
+	if err != nil {
+		return board.NameEntry{}, err
 	}
 	switch {
-	case err != nil:
 	case entry.UsedMs == 0:
-		if err = s.firstUse(ctx, entry, user, name); err == nil {
-			p, entry, err = s.byLink(ctx, id)
+		if err := l.recordFirstUse(ctx, entry, event.Owner{Name: name, User: user}); err != nil {
+			return board.NameEntry{}, err
 		}
-	case p.claim != nil && p.claim.Address != "": // a person has taken over a program's name
-		err = s.forgetAddress(ctx, p.user)
+		p, entry, err = l.directory.byLink(ctx, id)
+	case p.Claim != nil && p.Claim.Address != "":
+		// A person has taken over a bot's name. The bot's network address no longer proves who owns it.
+		err = l.rows.ChangeClaim(ctx, p.User, func(row *rows.Claim) { row.Address = "" })
 	}
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	return read(s, func(reg *Registry) board.NameEntry { return reg.describe(p, entry) }), nil
+	return l.directory.describe(p, entry), nil
 }
 
-// firstUse records that an invite's link was used.
-func (s *Service) firstUse(ctx context.Context, invite *board.NameEntry, user board.UserID, name board.Name) error {
-	use := func(reg *Registry, nowMs int64) (*event, error) { return reg.use(invite.ID, user, name, nowMs) }
-	if invite.User != "" {
-		return s.submitPublic(ctx, use)
+// validEntry returns the entry of a link and its person, or the reason why the link does not work.
+func (l *Links) validEntry(ctx context.Context, id string) (registry.Person, *board.NameEntry, error) {
+	p, entry, err := l.directory.byLink(ctx, id)
+	if err != nil {
+		return p, nil, err
 	}
-	return s.claims.run(ctx, invite.ID, func(ctx context.Context) error {
-		if err := s.dryRun(use); err != nil || s.copyOf(invite.ID).UsedMs != 0 {
+	if entry == nil || entry.UsedMs == 0 { // another node may have just made or used the link
+		if err := l.journal.Refresh(ctx, event.PublicQueue); err != nil {
+			return p, nil, err
+		}
+		p, entry, err = l.directory.byLink(ctx, id)
+		if err != nil {
+			return p, nil, err
+		}
+	}
+	l.journal.RLock()
+	defer l.journal.RUnlock()
+	return p, entry, l.registry.Check(entry, time.Now().UnixMilli())
+}
+
+// recordFirstUse records that a guest has used an invite's link. If the invite has no name, it reserves the guest's.
+func (l *Links) recordFirstUse(ctx context.Context, invite *board.NameEntry, guest event.Owner) error {
+	decide := func(nowMs int64) (*event.Event, error) { return l.registry.DecideLinkUse(invite.ID, guest, nowMs) }
+	if invite.User != "" {
+		return l.journal.Submit(ctx, event.PublicQueue, decide)
+	}
+	return l.gate.run(ctx, invite.ID, func(ctx context.Context) error {
+		if _, err := l.journal.DryRun(decide); err != nil { // a reservation cannot be undone
 			return err
 		}
-		if err := s.reserve(ctx, &reservation{name: name}); err != nil {
+		usedMeanwhile := l.directory.copyFromJournal(invite.ID).UsedMs != 0
+		if usedMeanwhile {
+			return nil
+		}
+		if err := l.reserver.reserve(ctx, reservation{name: guest.Name}); err != nil {
 			return err
 		}
-		return s.submitPublic(ctx, use)
+		return l.journal.Submit(ctx, event.PublicQueue, decide)
 	})
 }
 
-// use returns the event for a use of the link, or nil if the link was used before.
-func (reg *Registry) use(id string, user board.UserID, name board.Name, nowMs int64) (*event, error) {
-	entry := reg.byID[id]
-	if err := reg.check(entry, nowMs); err != nil {
-		return nil, err
+// Replace gives a user a new entry, and returns it.
+// The old link, its sign-ins and its password end. The user keeps everything else.
+func (l *Links) Replace(ctx context.Context, change board.PersonChange) (board.NameEntry, error) {
+	newID := event.NewID()
+	decide := func(p registry.Person, change board.PersonChange, nowMs int64) (*event.Event, error) {
+		return l.registry.DecideNewLink(p, change, newID, nowMs)
 	}
-	e := &event{Kind: kindLinkUsed, IDs: []string{id}, AtMs: nowMs}
-	switch {
-	case entry.UsedMs != 0:
-		return nil, nil
-	case entry.User != "":
-		e.Names = []board.Name{board.Name(entry.User)} // 0.1.0 and 0.2.0 need one
-		return e, nil
-	case name == "":
-		return nil, board.ErrNameNeeded
-	}
-	e.Names = []board.Name{name}
-	if user != "" && reg.hasRows() && !reg.hasEntryOrErased(user) { // 0.2.0 would make the name the ID
-		e.Users = []board.UserID{user}
-	}
-	if err := reg.names.checkFree(name, nil); err != nil {
-		return nil, err
-	}
-	return e, nil
-}
-
-// ReplaceLink gives a user a new entry, and returns it. The old link, its sign-ins and its password end. The user keeps everything else.
-func (s *Service) ReplaceLink(ctx context.Context, c board.PersonChange) (board.NameEntry, error) {
-	id := randomHex(idBytes)
-	newLink := func(reg *Registry, p person, nowMs int64) (*event, error) { return reg.newLink(p, c.Link, id, nowMs) }
-	if err := s.changePerson(ctx, feature.NewLinks, &c, newLink); err != nil {
+	if err := l.changer.submit(ctx, feature.NewLinks, change, decide); err != nil {
 		return board.NameEntry{}, err
 	}
-	return s.described(ctx, []string{id})[0], nil
-}
-
-// newLink returns the event that replaces a person's entry by one with newID. If oldID is not empty, their entry must be valid and have it.
-func (reg *Registry) newLink(p person, oldID, newID string, nowMs int64) (*event, error) {
-	if isExternal(reg.signIn) && reg.lockedOut[p.user] {
-		return reg.letBackIn(p.user, newID), nil
-	}
-	old := reg.describe(p, reg.entryOf(p))
-	expired := old.Expired(nowMs) || !reg.validInMode(&old)
-	switch {
-	case reg.names.isErased(p.user):
-		return nil, erasedError(old.FullName())
-	case oldID != "" && (old.ID != oldID || old.RevokedMs != 0):
-		return nil, board.ErrEntryRevoked
-	case old.ID == "":
-		return nil, fmt.Errorf("%w: %q has no link. Make an invite with that name", board.ErrRefused, old.FullName())
-	case names.IsGenerated(old.Name):
-		return nil, fmt.Errorf("%w: this player is anonymous, and has no link. They can join again", board.ErrRefused)
-	case expired && (oldID != "" || isExternal(reg.signIn)):
-		return nil, fmt.Errorf("%w: the link of %q has expired. Ask a host for a new one", board.ErrRefused, old.FullName())
-	case expired: // the new link is an invite without an end. The role has ended with the old one
-		old.SignIn, old.ExpiresMs, old.Role = "", 0, board.RoleNone
-	case old.RevokedMs != 0:
-		old.Role = board.RoleNone // the revocation has ended it
-	}
-	return &event{
-		Kind: kindNewLink, IDs: []string{newID}, Users: []board.UserID{p.user}, Modes: []string{old.SignIn},
-		Role: old.Role, ExpiresMs: old.ExpiresMs, SinceMs: old.AtMs, WaitMs: old.WaitMs,
-	}, nil
-}
-
-// findEntry returns the entry that an operator names by its ID or by its user. Case and the way in which accents are stored do not matter.
-// A name that only looks like somebody else's is refused, because it may be a typo.
-func (s *Service) findEntry(ctx context.Context, text string) (*board.NameEntry, error) {
-	if _, entry, err := s.byLink(ctx, text); entry != nil || err != nil {
-		return entry, err
-	}
-	name := board.Name(text)
-	p, err := s.findNow(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	if owner, _ := s.entryOf(p); owner.ID != "" && !s.IsErasedName(p.user, name) {
-		return &owner, nil
-	}
-	like, err := s.Like(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	same := slices.DeleteFunc(slices.Clone(like), func(other board.NameEntry) bool { return !names.Same(other.FullName(), name) })
-	switch {
-	case len(same) == 1:
-		return &same[0], nil
-	case len(like) > 0:
-		return nil, fmt.Errorf("%w: %q; did you mean %q?", board.ErrEntryUnknown, text, like[0].FullName())
-	}
-	return nil, fmt.Errorf("%w: %q", board.ErrEntryUnknown, text)
-}
-
-// isStoreError reports whether a lookup has failed, rather than found no valid entry.
-func isStoreError(err error) bool {
-	return err != nil && !errors.Is(err, board.ErrEntryUnknown) && !errors.Is(err, board.ErrEntryRevoked) && !errors.Is(err, board.ErrEntryExpired)
+	return l.directory.describeLink(ctx, newID), nil
 }

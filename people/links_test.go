@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -41,22 +42,22 @@ func TestInviteLifecycle(t *testing.T) {
 
 	var notified []board.UserID
 	s.WatchRevoked(func(users []board.UserID) { notified = append(notified, users...) })
-	if _, err := s.Revoke(t.Context(), []string{"Bob", "nobody"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || checkUser(t, s, "Bob") != nil {
+	if _, err := s.Links.Revoke(t.Context(), []string{"Bob", "nobody"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || checkUser(t, s, "Bob") != nil {
 		t.Errorf("revoking Bob and an unknown name: got %v, want ErrEntryUnknown and no change", err)
 	}
-	revoked, err := s.Revoke(t.Context(), []string{"bob", c, b}, "zoe", "spam")
+	revoked, err := s.Links.Revoke(t.Context(), []string{"bob", c, b}, "zoe", "spam")
 	if err != nil || len(revoked) != 2 || fmt.Sprint(notified) != "[Bob]" {
 		t.Errorf("got %+v, %v, notified %v; want 2 revoked and [Bob]", revoked, err, notified)
 	}
-	if again, err := s.Revoke(t.Context(), []string{"Bob"}, "zoe", ""); err != nil || len(again) != 0 {
+	if again, err := s.Links.Revoke(t.Context(), []string{"Bob"}, "zoe", ""); err != nil || len(again) != 0 {
 		t.Errorf("second revocation: got %+v, %v; want none", again, err)
 	}
 	useFails(t, s, b, "", board.ErrEntryRevoked)
 	useFails(t, s, c, "x", board.ErrEntryRevoked)
-	if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"BOB"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) {
+	if _, err := s.Invites.Create(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"BOB"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) {
 		t.Errorf("a revoked guest's name: got %v, want ErrNameTaken", err)
 	}
-	if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 2, Names: []board.UserID{"eve", "Eve"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) {
+	if _, err := s.Invites.Create(t.Context(), board.InviteRequest{Count: 2, Names: []board.UserID{"eve", "Eve"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) {
 		t.Errorf("the same name twice: got %v, want ErrNameTaken", err)
 	}
 
@@ -79,40 +80,6 @@ func TestInviteLifecycle(t *testing.T) {
 	mustUse(t, s, a, "", "Ann")
 }
 
-// TestExpiredInvite uses invites just before and at their expiry.
-func TestExpiredInvite(t *testing.T) {
-	const end = 1000
-	b := newRegistry()
-	made, err := b.createInvites(event{Kind: kindCreated, IDs: []string{"a", "b"}, ExpiresMs: end}, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := b.apply(1, made); err != nil {
-		t.Fatal(err)
-	}
-	taken, err := b.use("a", "", "ann", end-1)
-	if err != nil || taken == nil {
-		t.Fatal(taken, err)
-	}
-	if _, err := b.apply(2, taken); err != nil {
-		t.Fatal(err)
-	}
-	for _, id := range []string{"a", "b"} {
-		if _, err := b.use(id, "", "bob", end); !errors.Is(err, board.ErrEntryExpired) {
-			t.Errorf("%s: %v", id, err)
-		}
-	}
-	if before, after := b.check(b.byUser["ann"], end-1), b.check(b.byUser["ann"], end); before != nil || !errors.Is(after, board.ErrEntryExpired) {
-		t.Errorf("ann's invite: %v, then %v", before, after)
-	}
-	if state := b.list[0].State(end - 1); state != "used" {
-		t.Errorf("got state %s, want used", state)
-	}
-	if state := b.list[0].State(end); state != "expired" {
-		t.Errorf("got state %s, want expired", state)
-	}
-}
-
 // TestOneNameOneInvite: guests compete for the same names on several nodes. Each name gets one owner, and each link one name.
 func TestOneNameOneInvite(t *testing.T) {
 	core := mem.NewData()
@@ -124,7 +91,7 @@ func TestOneNameOneInvite(t *testing.T) {
 		for _, node := range nodes {
 			wg.Go(func() {
 				for attempt := 0; ; attempt++ { // a guest whose name is taken tries the next one
-					used, err := node.UseLink(t.Context(), invite.ID, "", board.Name(fmt.Sprintf("guest %d", (i/3+attempt)%12)))
+					used, err := node.Links.Use(t.Context(), invite.ID, "", board.Name(fmt.Sprintf("guest %d", (i/3+attempt)%12)))
 					if errors.Is(err, board.ErrNameTaken) {
 						continue
 					}
@@ -156,15 +123,20 @@ func TestOneNameOneInvite(t *testing.T) {
 // alike both stay, and a host can revoke either of them.
 func TestConfusableNames(t *testing.T) {
 	const cyrillic, composed, decomposed = "\u0410da", "Ren\u00e9", "Rene\u0301"
-	old := event{Kind: kindCreated, IDs: []string{"a", "b", "c"}, Names: []board.Name{"Ada", cyrillic, decomposed}, AtMs: 1}
-	value, err := old.encode()
+	old := []event.NewEntry{
+		{ID: "a", Owner: event.Owner{Name: "Ada"}},
+		{ID: "b", Owner: event.Owner{Name: cyrillic}},
+		{ID: "c", Owner: event.Owner{Name: decomposed}},
+	}
+	value, err := event.Encode(event.New(1, event.Created{Entries: old}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	st := storeWithEvent(value)
 	s := open(t, st)
-	for i, user := range old.Names {
-		mustUse(t, s, old.IDs[i], "", user.Short())
+	for _, invite := range old {
+		user := invite.Owner.Name
+		mustUse(t, s, invite.ID, "", user.Short())
 		if err := checkUser(t, s, user); err != nil {
 			t.Errorf("%+q: %v", user, err)
 		}
@@ -176,14 +148,14 @@ func TestConfusableNames(t *testing.T) {
 	for _, name := range []board.Name{"ADA", "Ada\u034f", composed} {
 		useFails(t, s, free, name, board.ErrNameTaken)
 	}
-	if _, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 2, Names: []board.UserID{"Tom", "T\u043em"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) || !strings.Contains(err.Error(), `looks like "Tom"`) {
+	if _, err := s.Invites.Create(t.Context(), board.InviteRequest{Count: 2, Names: []board.UserID{"Tom", "T\u043em"}, By: "zoe"}); !errors.Is(err, board.ErrNameTaken) || !strings.Contains(err.Error(), `looks like "Tom"`) {
 		t.Errorf("two that look alike in one list: %v", err)
 	}
-	if _, err := s.Revoke(t.Context(), []string{"Ad\u0430"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || !strings.Contains(err.Error(), `"Ada"`) {
+	if _, err := s.Links.Revoke(t.Context(), []string{"Ad\u0430"}, "zoe", ""); !errors.Is(err, board.ErrEntryUnknown) || !strings.Contains(err.Error(), `"Ada"`) {
 		t.Errorf("a name that only looks like a guest's: %v", err)
 	}
 	for name, want := range map[string]board.UserID{"ada": "Ada", cyrillic: cyrillic, composed: decomposed} {
-		if revoked, err := s.Revoke(t.Context(), []string{name}, "zoe", ""); err != nil || len(revoked) != 1 || revoked[0].Name != want {
+		if revoked, err := s.Links.Revoke(t.Context(), []string{name}, "zoe", ""); err != nil || len(revoked) != 1 || revoked[0].Name != want {
 			t.Errorf("%+q: %+v %v, want %+q", name, revoked, err, want)
 		}
 	}
@@ -196,12 +168,12 @@ func TestLargestRequest(t *testing.T) {
 	for i := range r.Count {
 		r.Names = append(r.Names, board.UserID(strings.Repeat(`"`, board.UserBytesMax-3)+fmt.Sprintf("%03d", i)))
 	}
-	if _, err := s.CreateInvites(t.Context(), r); err != nil {
+	if _, err := s.Invites.Create(t.Context(), r); err != nil {
 		t.Error(err)
 	}
 	r.Names = nil
 	r.Count = 2000
-	if _, err := s.CreateInvites(t.Context(), r); !errors.Is(err, board.ErrRefused) {
+	if _, err := s.Invites.Create(t.Context(), r); !errors.Is(err, board.ErrRefused) {
 		t.Errorf("2,000 at once: %v", err)
 	}
 }
@@ -212,7 +184,7 @@ func TestExpiredInviteCanBeMadeAgain(t *testing.T) {
 	old := makeInvites(t, s, board.InviteRequest{Names: request.Names, ExpiresMs: 1})[0]
 	next := makeInvites(t, s, request)[0]
 	mustUse(t, s, next.ID, "", "Ann")
-	if _, err := s.CreateInvites(t.Context(), request); next.User != old.User || !errors.Is(err, board.ErrNameTaken) {
+	if _, err := s.Invites.Create(t.Context(), request); next.User != old.User || !errors.Is(err, board.ErrNameTaken) {
 		t.Errorf("the new invite is for %q, and a third gives %v; want the same user, and the name taken", next.User, err)
 	}
 }
@@ -222,14 +194,14 @@ func TestExpiredLinkCanBeReplaced(t *testing.T) {
 	core := mem.NewData()
 	player := claim(t, openInMode(t, core, "open"), visitor(1, "Ann"), nil) // her link ends with the open mode
 	s := openInMode(t, core, "invite")
-	moderator, err := s.SetRole(t.Context(), board.RoleRequest{Name: "Mo", Role: board.RoleModerator, ExpiresMs: 1})
+	moderator, err := s.Roles.Set(t.Context(), board.RoleRequest{Name: "Mo", Role: board.RoleModerator, ExpiresMs: 1})
 	must(t, err)
 	for _, old := range []board.NameEntry{player, moderator} {
 		own := board.PersonChange{User: old.User, Link: old.ID, By: string(old.User)}
-		if _, err := s.ReplaceLink(t.Context(), own); !errors.Is(err, board.ErrRefused) {
+		if _, err := s.Links.Replace(t.Context(), own); !errors.Is(err, board.ErrRefused) {
 			t.Errorf("%s renews their own link: %v", old.Name, err)
 		}
-		next, err := s.ReplaceLink(t.Context(), board.PersonChange{User: old.User, By: "zoe", Staff: true})
+		next, err := s.Links.Replace(t.Context(), board.PersonChange{User: old.User, By: "zoe", Staff: true})
 		if err != nil || next.User != old.User || next.Role != board.RoleNone {
 			t.Fatalf("got %+v, %v; want %s without a role", next, err, old.Name)
 		}
@@ -240,10 +212,11 @@ func TestExpiredLinkCanBeReplaced(t *testing.T) {
 
 // fillWithInvites gives a node CountMax invites without names. They are only in its memory.
 func fillWithInvites(s *Service, expiresMs int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.journal.Lock()
+	defer s.journal.Unlock()
 	for i := range CountMax {
-		s.registry.addEntry(&event{Kind: kindCreated, IDs: []string{fmt.Sprint(i)}, ExpiresMs: expiresMs}, 0)
+		invite := event.Created{Entries: []event.NewEntry{{ID: fmt.Sprint(i)}}, ExpiresMs: expiresMs}
+		s.state.registry.Apply(event.New(0, invite))
 	}
 }
 
@@ -255,15 +228,15 @@ func TestOnlyValidInvitesCount(t *testing.T) {
 	if list := entries(t, s); len(list) != 2 {
 		t.Errorf("%d invites are listed, want the 2 valid ones", len(list))
 	}
-	s.mu.Lock()
-	for _, entry := range s.registry.list[3:] { // all but two of the expired ones
+	s.journal.Lock()
+	for _, entry := range s.state.registry.Entries()[3:] { // all but two of the expired ones
 		entry.ExpiresMs = 0
 	}
-	s.mu.Unlock()
-	if _, err := s.CreateInvites(t.Context(), one); !errors.Is(err, board.ErrRegistryFull) {
+	s.journal.Unlock()
+	if _, err := s.Invites.Create(t.Context(), one); !errors.Is(err, board.ErrRegistryFull) {
 		t.Errorf("one invite too many: %v", err)
 	}
-	_, err := s.Revoke(t.Context(), []string{first.ID}, "zoe", "")
+	_, err := s.Links.Revoke(t.Context(), []string{first.ID}, "zoe", "")
 	must(t, err)
 	makeInvites(t, s, one)
 }

@@ -3,114 +3,224 @@ package people
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
+	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/registry"
+	"github.com/placed-board/placed/people/internal/rows"
+	"github.com/placed-board/placed/people/level"
 )
 
-// This file translates between the IDs of users and their names.
-
-// NameOf returns a user's current name. After an error, the result is the user's ID.
-func (s *Service) NameOf(ctx context.Context, user board.UserID) (board.Name, error) {
-	if name := s.nameInMemory(user); name != "" {
-		return name, nil
-	}
-	p, err := s.person(ctx, user)
-	return read(s, func(reg *Registry) board.Name { return reg.nameOf(p) }), err
+// Names gives players the names that they claim, and renames them.
+type Names struct {
+	journal   *event.Journal
+	registry  *registry.Registry // guarded by the journal's lock
+	rows      *rows.Table
+	directory *Directory
+	level     *level.Service
+	reserver  *reserver
+	changer   *personChanger
+	gate      *claimGate
+	signIn    string
 }
 
-// nameInMemory returns a user's name, or "" if it may be in a row.
-func (s *Service) nameInMemory(user board.UserID) board.Name {
-	return read(s, func(reg *Registry) board.Name {
-		if reg.names.current[user] == "" && reg.hasRows() && names.IsGenerated(user) {
-			return ""
-		}
-		return reg.nameOf(person{user: user})
-	})
-}
-
-// NamesOf is NameOf for several users. The result has all of them, even after an error.
-func (s *Service) NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
-	found := make(map[board.UserID]board.Name, len(users))
-	var unread []board.UserID
-	for _, user := range users {
-		if _, seen := found[user]; seen {
-			continue
-		}
-		name := s.nameInMemory(user)
-		if found[user] = cmp.Or(name, board.Name(user)); name == "" {
-			unread = append(unread, user)
+// Claim gives a name to the first user who claims it. The error wraps board.ErrNameTaken if the name, or one that looks
+// like it, is reserved. A user who has an entry gets it again if the claim is a retry, or has their account, password
+// or address.
+//
+// A claim reserves the name, then inserts the user's row, then that of their account.
+// A retry finishes whatever a crash has left undone.
+func (n *Names) Claim(ctx context.Context, c board.Claim) (board.NameEntry, error) {
+	c.User = cmp.Or(c.User, board.Name(c.Name).Short())
+	c.ID = cmp.Or(c.ID, event.NewID())
+	if n.level.NamesAreIDs() { // the claim goes into the journal, and the steps below then find its entry
+		decide := func(nowMs int64) (*event.Event, error) { return n.registry.DecideClaim(&c, nowMs) }
+		if err := n.journal.Submit(ctx, event.PublicQueue, decide); err != nil {
+			return board.NameEntry{}, err
 		}
 	}
-	list := make([]board.Name, len(unread))
-	err := forEach(len(unread), func(i int) (err error) {
-		list[i], err = s.NameOf(ctx, unread[i])
+	var entry board.NameEntry
+	err := n.gate.run(ctx, string(c.User), func(ctx context.Context) (err error) {
+		if c.Account != "" {
+			entry, err = n.claimForAccount(ctx, &c)
+		} else {
+			entry, err = n.claimForUser(ctx, &c)
+		}
 		return err
 	})
-	for i, user := range unread {
-		found[user] = cmp.Or(list[i], found[user])
+	if err != nil {
+		return board.NameEntry{}, err
 	}
-	return found, err
+	return entry, nil
 }
 
-// find returns who has or had exactly this name. If nobody has, the name is the ID. The user is "" if it cannot be an ID either.
-// It tries, in this order: a current name in the journal, a generated ID, a claimed name, a former name in the journal, the name as an ID.
-func (s *Service) find(ctx context.Context, name board.Name) (person, error) {
-	var inJournal board.UserID
-	if read(s, func(reg *Registry) bool {
-		inJournal = reg.names.users[name]
-		return hasName(reg.names.current[inJournal], name)
-	}) {
-		return s.person(ctx, inJournal)
+// claimForAccount returns the entry of an account, and claims the name if the account has none.
+func (n *Names) claimForAccount(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
+	user, err := n.directory.userOfAccount(ctx, c.Account)
+	if err != nil || user != "" { // after an error, ByAccount reads once more
+		return n.directory.ByAccount(ctx, c.Account)
 	}
-	asID, _ := board.ParseUserID(string(name))
-	if names.IsGenerated(asID) {
-		return s.person(ctx, asID)
+	if _, err := n.claimForUser(ctx, c); err != nil {
+		return board.NameEntry{}, err
 	}
-	if !s.hasRows() {
-		return person{user: cmp.Or(inJournal, asID)}, nil
+	if _, err := n.rows.InsertHolder(ctx, rows.AccountKey(c.Account), rows.Holder{User: c.User}); err != nil {
+		return board.NameEntry{}, err
 	}
-	held, err := decodeRecord[holder](s.rows.get(ctx, nameKeys(name)[0]))
-	if held == nil { // then no row has this name
-		return person{user: cmp.Or(inJournal, asID)}, err
-	}
-	p, err := s.person(ctx, held.User)
-	if err == nil && p.claim == nil && held.User != "" { // the cache may remember the user from before their claim
-		p, err = s.loadPerson(ctx, held.User)
-	}
-	if err != nil || p.claim != nil && hasName(p.claim.Name, name) {
-		return p, err
-	}
-	return s.person(ctx, cmp.Or(inJournal, asID))
+	return n.directory.ByAccount(ctx, c.Account)
 }
 
-// findNow is find for changes by the staff. It reads the store, because the cache may be outdated.
-func (s *Service) findNow(ctx context.Context, name board.Name) (person, error) {
-	s.rows.cache.Remove(nameKeys(name)[0])
-	p, err := s.find(ctx, name)
-	if err != nil || p.claim == nil {
-		return p, err
+// claimForUser claims the name if the user has none. It returns their entry if the claim proves to come from them.
+func (n *Names) claimForUser(ctx context.Context, c *board.Claim) (board.NameEntry, error) {
+	row, err := n.readOrInsertRow(ctx, c)
+	if err != nil {
+		return board.NameEntry{}, err
 	}
-	return s.loadPerson(ctx, p.user)
+	p := registry.Person{User: c.User, Claim: row}
+	entry, invalid := n.directory.newestEntry(p)
+	n.journal.RLock()
+	proof := n.registry.ProofOf(c, p, time.Now().UnixMilli())
+	n.journal.RUnlock()
+
+	if proof == registry.ByAddress {
+		if err := n.rows.ChangeClaim(ctx, c.User, func(row *rows.Claim) { row.Reissued = true }); err != nil {
+			return board.NameEntry{}, err
+		}
+	}
+	if proof != registry.NoProof {
+		return entry, invalid
+	}
+	fromClaimant := row != nil && row.Link == rows.LinkID(c) // nobody else may learn the user's current name
+	if fromClaimant && row.Name != board.Name(c.Name) {
+		return board.NameEntry{}, registry.AlreadyNamedError(entry.FullName())
+	}
+	return board.NameEntry{}, registry.TakenError(board.Name(c.Name))
 }
 
-// UserCalled returns the user who has this name now, or "" if it is a former name. The public must not learn whose that was.
-func (s *Service) UserCalled(ctx context.Context, name board.Name) (board.UserID, error) {
-	p, err := s.find(ctx, name)
-	if err != nil || !names.IsGenerated(name.Short()) && !hasName(read(s, func(reg *Registry) board.Name { return reg.nameOf(p) }), name) {
-		return "", err
+// readOrInsertRow returns the user's row, and first inserts it for a new user.
+// The result is nil for a user who is only in the journal.
+func (n *Names) readOrInsertRow(ctx context.Context, c *board.Claim) (*rows.Claim, error) {
+	cached, err := n.rows.Get(ctx, rows.UserKey(c.User))
+	if err != nil {
+		return nil, err
 	}
-	return p.user, nil
+	if cached != nil {
+		return n.rows.LoadClaim(ctx, c.User) // its proofs may have ended since it was cached
+	}
+	if n.directory.inJournal(c.User) {
+		return nil, nil
+	}
+	if err := n.level.UseRows(ctx); err != nil {
+		return nil, err
+	}
+	if n.directory.inJournal(c.User) { // raising the level has read all names that older nodes have given out
+		return nil, nil
+	}
+	return n.insertRow(ctx, c)
 }
 
-// UserOfProvider returns the user whom an identity provider or a proxy means by a name. So people keep the tiles and bans of another sign-in mode.
-// Each user answers to one such name. If a name is reserved for a user who answers to another, it stands for an anonymous user of its own.
-func (s *Service) UserOfProvider(ctx context.Context, name board.UserID) (board.UserID, error) {
-	p, err := s.find(ctx, board.Name(name))
-	if err == nil && !read(s, func(reg *Registry) bool { return reg.names.answersTo(p.user, board.Name(name)) }) {
-		sum := sha256.Sum256([]byte(name))
-		return names.GeneratedID(sum[:]), nil
+// insertRow reserves the name and inserts the user's row. It returns that row, which is a faster claim's after a race.
+func (n *Names) insertRow(ctx context.Context, c *board.Claim) (*rows.Claim, error) {
+	nowMs := time.Now().UnixMilli()
+	if err := n.reserveClaimed(ctx, c); err != nil {
+		return nil, err
 	}
-	return p.user, err
+	row := rows.Claim{
+		Name:     board.Name(c.Name),
+		Link:     rows.LinkID(c),
+		SignIn:   n.signIn,
+		AtMs:     cmp.Or(c.SinceMs, nowMs),
+		UsedMs:   nowMs,
+		WaitMs:   c.WaitMs,
+		Password: c.Password, // package auth has hashed it
+	}
+	switch {
+	case c.Account != "":
+		row.Account = rows.AccountKey(c.Account).Key
+	case c.Password == "":
+		row.Address = c.Address
+	}
+	return n.rows.InsertClaim(ctx, c.User, row)
+}
+
+// reserveClaimed reserves the name of a claim.
+func (n *Names) reserveClaimed(ctx context.Context, c *board.Claim) error {
+	name := board.Name(c.Name)
+	wanted := reservation{name: name, holder: rows.Holder{User: c.User}}
+	// Bots at one network address may take names that look alike, such as bot1 and botl. These share a reservation,
+	// so it cannot lead to each of the users. That is why the name has to be the ID.
+	if c.User == c.Name {
+		wanted.holder.Address = c.Address
+	}
+	if n.directory.nameInJournal(c.User) == name { // the staff has given this name to a user without an entry
+		wanted.mayShare = func(_ context.Context, other rows.Holder) (bool, error) {
+			heldByJournal := other == rows.Holder{}
+			return heldByJournal, nil
+		}
+	} else if err := n.directory.checkFreeInJournal(name); err != nil {
+		return err
+	}
+	return n.reserver.reserve(ctx, wanted)
+}
+
+// CheckFree returns an error that wraps board.ErrNameTaken if the name, or one that looks like it, is reserved.
+func (n *Names) CheckFree(ctx context.Context, name board.Name) error {
+	if err := n.directory.checkFreeInJournal(name); err != nil {
+		return err
+	}
+	if !n.level.HasRows() {
+		return nil
+	}
+	for _, key := range rows.NameKeys(name) {
+		holder, err := n.rows.LoadHolder(ctx, key)
+		if err != nil {
+			return err
+		}
+		if holder != nil {
+			return n.reserver.heldError(ctx, name, holder.User)
+		}
+	}
+	return nil
+}
+
+// Rename gives a user another name, and returns their entry. Its ID is empty if they have none.
+// The old name stays reserved for the user. A crash may leave the new name reserved, and a retry can still take it.
+func (n *Names) Rename(ctx context.Context, change board.PersonChange) (board.NameEntry, error) {
+	p, err := n.directory.loadPerson(ctx, change.User)
+	if err != nil {
+		return board.NameEntry{}, err
+	}
+	// A reservation cannot be undone, so all that may refuse the rename comes first.
+	_, err = n.journal.DryRun(func(nowMs int64) (*event.Event, error) {
+		return n.registry.DecideRename(p, change, nowMs)
+	})
+	if err != nil {
+		return board.NameEntry{}, err
+	}
+	if err := n.level.CheckFeature(feature.Renames); err != nil {
+		return board.NameEntry{}, err
+	}
+	if err := n.reserveNext(ctx, change.User, change.Name); err != nil {
+		return board.NameEntry{}, err
+	}
+	if err := n.changer.submit(ctx, feature.Renames, change, n.registry.DecideRename); err != nil {
+		return board.NameEntry{}, err
+	}
+	entry, _ := n.directory.newestEntry(p) // a user without a valid entry can be renamed too
+	return entry, nil
+}
+
+// reserveNext reserves a user's next name, which may look like one that they have had.
+func (n *Names) reserveNext(ctx context.Context, user board.UserID, name board.Name) error {
+	// The look-alike names of bots share one reservation, so holding it does not make each of them the user's own.
+	owner, err := n.directory.find(ctx, name)
+	if err != nil {
+		return err
+	}
+	if owner.Claim != nil && owner.User != user {
+		return registry.TakenError(name)
+	}
+	isOwn := func(_ context.Context, other rows.Holder) (bool, error) { return other.User == user, nil }
+	return n.reserver.reserve(ctx, reservation{name: name, mayShare: isOwn})
 }

@@ -1,19 +1,26 @@
 package people
 
-import "github.com/placed-board/placed/board"
+import (
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/event"
+)
 
-// Protects reports whether an event of the journal is a protection, which a backup must get at once.
+// Protects reports whether a stored event protects people, so that a backup must get it at once.
 // A ban's event follows its row. An erasure's or a removal's event comes first, and any node does the rest.
 func Protects(value []byte) bool {
-	e, err := decode(value)
+	e, err := event.Decode(value)
 	if err != nil {
 		return false
 	}
-	switch e.Kind {
-	case kindErased, kindRenamed, kindBanned, kindBulk, kindRole, kindRevoked, kindNewLink, kindRoom, kindEventCorrected:
+	switch body := e.Body.(type) {
+	case event.Erased, event.Renamed, event.RoleSet, event.Revoked, event.LinkReplaced,
+		event.Banned, event.BulkBegun, event.RoomSet, event.Corrected:
 		return true
-	case kindCreated: // an entry with a role replaces the user's old link, and may lower their role
-		return e.Role != board.RoleNone
+	case event.Created: // an entry with a role replaces the user's old link, and may lower their role
+		return body.Role != board.RoleNone
+	case event.LinkUsed, event.Claimed, event.FirstHost, event.Upgraded,
+		event.Reported, event.ReportHandled, event.BansFound, event.BulkFinished:
+		// These can wait for the backup's next interval.
 	}
 	return false
 }

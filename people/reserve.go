@@ -4,99 +4,103 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/people/internal/registry"
+	"github.com/placed-board/placed/people/internal/rows"
+	"github.com/placed-board/placed/people/level"
 )
 
-// Whoever gives out a name first reserves it: it inserts a row for each of the name's skeletons. The store lets only one insert succeed, so
-// two people never get names that look alike. Bots at one address count as one person. A reservation is never released.
-// After a crash, a retry finds its own rows and continues. Nodes of 0.2.0 do not see these rows, but only the journal gives out
-// names while they run.
+// reserver reserves names. Whoever gives out a name does that first.
+//
+// A reservation inserts a row under each of the name's keys, and names that look alike share a key. The store lets
+// only one insert succeed, so two people never get such names. Bots at one address count as one person.
+//
+// A reservation is never released. After a crash, a retry finds its own rows and continues.
+// Nodes of 0.2.0 do not see these rows, but only the journal gives out names while they run.
+type reserver struct {
+	rows      *rows.Table
+	directory *Directory
+	level     *level.Service
+}
 
 // reservation is a name that is being reserved.
 type reservation struct {
 	name   board.Name
-	holder holder
-	// shares reports whether the name may be given out although another holder has one of its rows. It may be nil.
-	shares func(ctx context.Context, other holder) (bool, error)
+	holder rows.Holder // the zero value for a name that the journal gives out
+	// mayShare reports whether the name may be given out although another holder has one of its rows. It is optional.
+	mayShare func(ctx context.Context, other rows.Holder) (bool, error)
 }
 
 // reserve reserves all the names, or returns an error that wraps board.ErrNameTaken.
 // It reads all rows before it writes one, so only a race leaves names reserved in vain.
-func (s *Service) reserve(ctx context.Context, wanted ...*reservation) error {
-	if len(wanted) == 0 {
-		return nil
-	}
-	err := forEach(len(wanted), func(i int) error { return s.checkHolders(ctx, wanted[i], s.rows.get) })
-	for i := 0; i < len(wanted) && err == nil; i++ {
-		err = s.prepareName(ctx, wanted[i].name)
-	}
-	if err != nil {
+func (r *reserver) reserve(ctx context.Context, wanted ...reservation) error {
+	if err := inParallel(len(wanted), func(i int) error { return r.checkRows(ctx, wanted[i]) }); err != nil {
 		return err
 	}
-	return forEach(len(wanted), func(i int) error {
-		return s.checkHolders(ctx, wanted[i], func(ctx context.Context, key store.ClaimKey) ([]byte, error) {
-			return s.rows.update(ctx, key, store.Insert(encodeRecord(wanted[i].holder)))
-		})
-	})
+	for _, w := range wanted {
+		if err := r.raiseLevelFor(ctx, w.name); err != nil {
+			return err
+		}
+	}
+	return inParallel(len(wanted), func(i int) error { return r.insertRows(ctx, wanted[i]) })
 }
 
-// checkHolders gets each row of a name by calling row, and stops at the first one that stands in the way.
-func (s *Service) checkHolders(ctx context.Context, r *reservation, row func(context.Context, store.ClaimKey) ([]byte, error)) error {
-	for _, key := range nameKeys(r.name) {
-		value, err := row(ctx, key)
-		if err == nil {
-			err = s.checkHolder(ctx, r, value)
-		}
+// raiseLevelFor raises the board's level before a name is given out, unless older nodes run and can read that name.
+func (r *reserver) raiseLevelFor(ctx context.Context, name board.Name) error {
+	if name.Long() == "" && r.level.NamesAreIDs() {
+		return nil
+	}
+	return r.level.UseRows(ctx)
+}
+
+// checkRows returns an error if somebody else holds one of the name's rows.
+func (r *reserver) checkRows(ctx context.Context, wanted reservation) error {
+	for _, key := range rows.NameKeys(wanted.name) {
+		holder, err := r.rows.GetHolder(ctx, key)
 		if err != nil {
+			return err
+		}
+		if err := r.checkHolder(ctx, wanted, holder); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// checkHolder returns an error if the value of a name's row stands in the way of the reservation.
-func (s *Service) checkHolder(ctx context.Context, r *reservation, value []byte) error {
-	other, err := decodeRecord[holder](value, nil)
-	if other == nil || err != nil {
-		return err
-	}
-	ours := other.User == r.holder.User && !other.Erased
-	sameAddress := other.Address != "" && other.Address == r.holder.Address
-	if ours || sameAddress {
-		return nil
-	}
-	if r.shares != nil {
-		if shared, err := r.shares(ctx, *other); shared || err != nil {
+// insertRows inserts the name's rows. It stops with an error at the first one that somebody else holds.
+func (r *reserver) insertRows(ctx context.Context, wanted reservation) error {
+	for _, key := range rows.NameKeys(wanted.name) {
+		holder, err := r.rows.InsertHolder(ctx, key, wanted.holder)
+		if err != nil {
+			return err
+		}
+		if err := r.checkHolder(ctx, wanted, holder); err != nil {
 			return err
 		}
 	}
-	return s.heldError(ctx, r.name, *other)
+	return nil
+}
+
+// checkHolder returns an error if the holder of a row stands in the way of the reservation. nil is a missing row.
+func (r *reserver) checkHolder(ctx context.Context, wanted reservation, holder *rows.Holder) error {
+	if holder == nil {
+		return nil
+	}
+	sameUser := holder.User == wanted.holder.User && !holder.Erased
+	sameAddress := holder.Address != "" && holder.Address == wanted.holder.Address
+	if sameUser || sameAddress {
+		return nil
+	}
+	if wanted.mayShare != nil {
+		shared, err := wanted.mayShare(ctx, *holder)
+		if err != nil || shared {
+			return err
+		}
+	}
+	return r.heldError(ctx, wanted.name, holder.User)
 }
 
 // heldError returns the error for a name that somebody else has reserved.
-func (s *Service) heldError(ctx context.Context, name board.Name, by holder) error {
-	theirs, _ := s.NameOf(ctx, by.User) // without it, the error only says less
-	return takenError(name, theirs)
-}
-
-// checkJournal returns an error if the journal has the name, or one that looks like it.
-func (s *Service) checkJournal(name board.Name) error {
-	return read(s, func(reg *Registry) error { return reg.names.checkFree(name, nil) })
-}
-
-// CheckFree returns an error that wraps board.ErrNameTaken if the name, or one that looks like it, is reserved.
-func (s *Service) CheckFree(ctx context.Context, name board.Name) error {
-	if err := s.checkJournal(name); err != nil || !s.hasRows() {
-		return err
-	}
-	for _, key := range nameKeys(name) {
-		other, err := decodeRecord[holder](s.rows.load(ctx, key))
-		if err != nil {
-			return err
-		}
-		if other != nil {
-			return s.heldError(ctx, name, *other)
-		}
-	}
-	return nil
+func (r *reserver) heldError(ctx context.Context, name board.Name, holder board.UserID) error {
+	holdersName, _ := r.directory.NameOf(ctx, holder) // without it, the error only says less
+	return registry.TakenByError(name, holdersName)
 }

@@ -15,7 +15,7 @@ import (
 
 func claim(t *testing.T, s *Service, c board.Claim, want error) board.NameEntry {
 	t.Helper()
-	entry, err := s.ClaimName(t.Context(), c)
+	entry, err := s.Names.Claim(t.Context(), c)
 	if !errors.Is(err, want) {
 		t.Fatalf("%+v: %v, want %v", c, err, want)
 	}
@@ -24,7 +24,7 @@ func claim(t *testing.T, s *Service, c board.Claim, want error) board.NameEntry 
 
 func setRole(t *testing.T, s *Service, r board.RoleRequest, want error) board.NameEntry {
 	t.Helper()
-	entry, err := s.SetRole(t.Context(), r)
+	entry, err := s.Roles.Set(t.Context(), r)
 	if !errors.Is(err, want) {
 		t.Fatalf("%+v: %v, want %v", r, err, want)
 	}
@@ -39,7 +39,7 @@ func TestOneOwnerOfNamesThatLookAlike(t *testing.T) {
 		s := openInMode(t, core, "open")
 		for _, name := range []board.UserID{"Ann", "ann", "\u0410nn", "Bob", "B0b"} {
 			wg.Go(func() {
-				if _, err := s.ClaimName(t.Context(), board.Claim{Name: name}); err == nil {
+				if _, err := s.Names.Claim(t.Context(), board.Claim{Name: name}); err == nil {
 					won.Add(1)
 				} else if !errors.Is(err, board.ErrNameTaken) {
 					t.Error(err)
@@ -84,9 +84,9 @@ func TestRoleForANameInUse(t *testing.T) {
 
 	setRole(t, b, board.RoleRequest{Name: "Bob", Role: board.RoleModerator, Existing: true}, nil)
 	setRole(t, a, board.RoleRequest{Name: "Bob", By: "Ada"}, nil)
-	eventually(t, "the other node drops the role", func() bool { return b.RoleOf("Bob") == board.RoleNone })
-	if actions := b.Actions(); len(b.Moderators(t.Context())) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
-		t.Errorf("got moderators %+v and actions %+v, want 1 and 3", b.Moderators(t.Context()), actions)
+	eventually(t, "the other node drops the role", func() bool { return b.Roles.Of("Bob") == board.RoleNone })
+	if actions := b.Actions(); len(b.Roles.Moderators(t.Context())) != 1 || len(actions) != 3 || actions[2].By != "Ada" || actions[2].Name != "Bob" {
+		t.Errorf("got moderators %+v and actions %+v, want 1 and 3", b.Roles.Moderators(t.Context()), actions)
 	}
 }
 
@@ -97,7 +97,7 @@ func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	setRole(t, openInMode(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
 	for mode, want := range map[string]string{"open": "host/", "invite": "host/", "accounts": "host/", "jwt": "/host", "proxy": "/"} {
 		s := openInMode(t, core, mode)
-		if got := fmt.Sprintf("%s/%s", s.RoleOf("Ada"), s.RoleOf("Joe")); got != want {
+		if got := fmt.Sprintf("%s/%s", s.Roles.Of("Ada"), s.Roles.Of("Joe")); got != want {
 			t.Errorf("%s: Ada/Joe are %q, want %q", mode, got, want)
 		}
 	}
@@ -114,51 +114,16 @@ func TestOnlyOneFirstHost(t *testing.T) {
 	core := mem.NewData()
 	a, b := openInMode(t, core, "open"), openInMode(t, core, "open")
 	for i, s := range []*Service{a, b} {
-		if got, err := s.UseHostLink(t.Context(), "01", "", board.Name(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
+		if got, err := s.Roles.UseHostLink(t.Context(), "01", "", board.Name(fmt.Sprint("Zoe", i))); err != nil || got.Name != "Zoe0" || got.Role != board.RoleHost {
 			t.Fatalf("got %+v, %v; want the host Zoe0", got, err)
 		}
 	}
 	setRole(t, a, board.RoleRequest{Name: "Zoe0"}, nil)
-	if got, _ := a.UseHostLink(t.Context(), "01", "", "Eve"); got.Role != board.RoleNone {
+	if got, _ := a.Roles.UseHostLink(t.Context(), "01", "", "Eve"); got.Role != board.RoleNone {
 		t.Errorf("the link brought a removed role back: %+v", got)
 	}
-	if _, err := a.UseHostLink(t.Context(), "02", "", "Eve"); !errors.Is(err, board.ErrEntryUnknown) {
+	if _, err := a.Roles.UseHostLink(t.Context(), "02", "", "Eve"); !errors.Is(err, board.ErrEntryUnknown) {
 		t.Errorf("a second startup link: %v", err)
-	}
-}
-
-// A restore appends the events of the replaced board, whose players did not know the names in the backup.
-func TestJoinedJournalsKeepTheFirstOwner(t *testing.T) {
-	b := newRegistry()
-	for i, e := range []*event{
-		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.Name{"Ada"}, Role: board.RoleHost, AtMs: 1},
-		{Kind: kindClaimed, IDs: []string{"b"}, Names: []board.Name{"Ada"}, AtMs: 2},
-		{Kind: kindFirstHost, IDs: []string{"a"}, Names: []board.Name{"Eve"}, Role: board.RoleHost, AtMs: 3},
-	} {
-		if _, err := b.apply(uint64(i+1), e); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if b.byUser["Ada"].ID != "a" || b.check(b.byID["b"], 4) == nil || b.byUser["Eve"] != nil {
-		t.Errorf("got %+v, want a to own Ada and b to be revoked", b.byID)
-	}
-}
-
-// The first host keeps their own account. After a restore they keep their name, but another player's account must not lead to it.
-func TestFirstHostTakesOverAName(t *testing.T) {
-	for replaces, keepsAccount := range map[string]bool{"player": true, "": false} {
-		b := newRegistry()
-		for i, e := range []*event{
-			{Kind: kindClaimed, IDs: []string{"player"}, Names: []board.Name{"Ada"}, Account: "discord:1", AtMs: 1},
-			{Kind: kindFirstHost, IDs: []string{"host"}, Names: []board.Name{"Ada"}, Role: board.RoleHost, Replaces: replaces, AtMs: 2},
-		} {
-			if _, err := b.apply(uint64(i+1), e); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if name := b.byUser["Ada"].ID; name != "host" || b.takenOver["Ada"] == keepsAccount {
-			t.Errorf("replacing %q: the name belongs to %s, and the account has ended: %v", replaces, name, b.takenOver["Ada"])
-		}
 	}
 }
 
@@ -170,7 +135,7 @@ func TestRoleIsGoneWithinASecond(t *testing.T) {
 		setRole(t, b, board.RoleRequest{Name: "Ada", Role: board.RoleModerator}, nil)
 		setRole(t, a, board.RoleRequest{Name: "Ada"}, nil)
 		<-time.After(time.Second)
-		if role := b.RoleOf("Ada"); role != board.RoleNone {
+		if role := b.Roles.Of("Ada"); role != board.RoleNone {
 			t.Errorf("after a second, Ada is still a %s on the other node", role)
 		}
 	})

@@ -1,21 +1,41 @@
 package people
 
-import "context"
+import (
+	"context"
 
-// RoomSeed returns the random seed from which nodes derive the room code, or "" if the room needs no code.
-func (s *Service) RoomSeed() string {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.registry.room
+	"github.com/placed-board/placed/people/internal/event"
+)
+
+// Room keeps the room code, which is a shared password for new players. Nodes derive the code from a random seed.
+type Room struct {
+	journal *event.Journal
+	state   *roomState // guarded by the journal's lock
 }
 
-// SetRoom replaces the room code, or turns it off.
-func (s *Service) SetRoom(ctx context.Context, on bool, by, why string) error {
-	return s.submit(ctx, func(_ *Registry, nowMs int64) (*event, error) {
-		e := &event{Kind: kindRoom, AtMs: nowMs, By: by, Why: why}
-		if on {
-			e.Room = randomHex(idBytes) // a counter would bring old codes back after a restore
-		}
-		return e, nil
+type roomState struct {
+	seed string
+}
+
+func (st *roomState) apply(e *event.Event) {
+	if set, ok := e.Body.(event.RoomSet); ok {
+		st.seed = set.Seed
+	}
+}
+
+// Seed returns the seed of the code, or "" if the room needs no code.
+func (r *Room) Seed() string {
+	r.journal.RLock()
+	defer r.journal.RUnlock()
+	return r.state.seed
+}
+
+// Set makes a new room code if on is true, and otherwise turns the code off.
+func (r *Room) Set(ctx context.Context, on bool, by, why string) error {
+	set := event.RoomSet{By: by, Why: why}
+	if on {
+		set.Seed = event.NewID() // a counter would bring old codes back after a restore
+	}
+	return r.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+		return event.New(nowMs, set), nil
 	})
 }

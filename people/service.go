@@ -3,28 +3,18 @@ package people
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
-	"fmt"
 	"log/slog"
-	"sync"
-	"time"
 
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/people/bans"
+	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/people/internal/rows"
+	"github.com/placed-board/placed/people/level"
+	"github.com/placed-board/placed/people/reports"
 	"github.com/placed-board/placed/store"
-)
-
-// Bounds of a Service.
-const (
-	// queueMax is how many changes by hosts and operators may wait. More are refused with board.ErrRegistryBusy.
-	queueMax = 64
-	// publicQueueMax is the same for requests that need no role: sign-ins, lookups and reports. They have their own queue, so that a crowd
-	// cannot delay a revocation.
-	publicQueueMax = 1024
 )
 
 // Config is what a Service needs.
@@ -39,40 +29,43 @@ type Config struct {
 	// Epoch and CreatedMs are the board's (store.Meta). A restore changes only the epoch, and a reset changes both.
 	Epoch     uint64
 	CreatedMs int64
-	// CachedRows is how many rows the node keeps in memory; 0 means the default. Beyond that, it evicts the least recently used.
+	// CachedRows is how many rows the node keeps in memory; 0 means the default.
+	// Beyond that, it evicts the least recently used.
 	CachedRows int
 	// Gate knows the levels of the other nodes. It is nil if there are none.
 	Gate *feature.Gate
-	// Outdated is called when a newer release has raised the board's level beyond this one's. The node must then stop. It may be nil.
+	// Outdated is called when a newer release has raised the board's level beyond this one's.
+	// The node must then stop. It may be nil.
 	Outdated func()
 	// ExcludeOldReleases keeps 0.2.0 and older from opening the board. It is called before this node raises
 	// the board's level, and whenever it reads that the level has risen. It may be nil.
 	ExcludeOldReleases func(context.Context) error
 }
 
-// Service keeps the registry of one node. Its methods are safe for concurrent use.
-// The journal's goroutine makes all changes of the registry, in order. Claims run on the goroutines of their callers.
+// Service runs the journal on one node, and has a service for each subject in it. All are safe for concurrent use.
 type Service struct {
+	Directory *Directory // looks up names and entries
+	Names     *Names     // gives players their names
+	Invites   *Invites
+	Links     *Links // uses, replaces and revokes links
+	Roles     *Roles
+	Erasures  *Erasures
+	Room      *Room // the code that new players need
+
+	Reports     *reports.Service
+	Bans        *bans.History
+	Bulk        *bans.Bulk   // removals and undos
+	Hiding      *bans.Hiding // what those hide
+	Corrections *Corrections // of finished events
+	Level       *level.Service
+
 	cfg         Config
-	journal     *journal.Journal[event]
+	journal     *event.Journal
+	state       *state   // guarded by the journal's lock
+	watchers    watchers // likewise
+	started     bool     // Open has read the journal, so further events are new
 	stopWorkers func()
-	rows        *rows
-	claims      *gate
-	erasures    chan struct{} // capacity 1: the registry has new erasures
-	// How many erased users have lost their name, and how many their network. Only the worker for erasures uses these.
-	blanked, networksErased int
-
-	started bool // Open has read the journal, so further events are new
-
-	mu        sync.RWMutex // guards the fields below. The journal's goroutine reads registry without it
-	registry  *Registry
-	knownHold feature.Hold
-	onRevoked func([]board.UserID) // may be nil
-	onChanged func([]board.UserID) // may be nil
 }
-
-// decision is a journal.Decision about the registry.
-type decision func(reg *Registry, nowMs int64) (*event, error)
 
 // Open reads the whole journal and starts the service. ctx bounds the reading.
 func Open(ctx context.Context, cfg Config) (*Service, error) {
@@ -80,37 +73,81 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.readHold(ctx); err != nil {
+	if err := s.Level.ReadHold(ctx); err != nil {
 		return nil, err
 	}
 	s.started = true
 	s.journal.Start()
-	workers := []worker.Worker{{
-		Name: "erasures", Round: s.finishErasures, Wake: s.erasures, Every: erasureRetryEvery,
-		Outage: "cannot remove an erased player's name from the store, so it is only hidden",
-	}}
+	workers := []worker.Worker{s.Erasures.worker()}
 	if cfg.Store.Capabilities().Shared {
 		workers = append(workers, worker.Worker{
-			Name: "people", Round: s.poll, Delay: journal.PollEvery, Every: journal.PollEvery,
+			Name:   "people",
+			Round:  s.poll,
+			Delay:  journal.PollEvery,
+			Every:  journal.PollEvery,
 			Outage: "cannot read the names and roles that other nodes change",
 		})
 	}
-	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(workers...)
+	group := cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil))
+	s.stopWorkers = group.StartAll(workers...)
 	return s, nil
 }
 
-// load reads the journal into a service that has not started. After an error, the service has the records before it.
+// load reads the journal into a service that has not started. After an error, the service has the events before it.
 func load(ctx context.Context, cfg Config) (*Service, error) {
-	s := &Service{
-		cfg: cfg, registry: newRegistry(), rows: newRows(cfg.Store, cfg.CachedRows), claims: newGate(cfg.Log),
-		erasures: make(chan struct{}, 1),
+	if cfg.ExcludeOldReleases == nil {
+		cfg.ExcludeOldReleases = func(context.Context) error { return nil }
 	}
-	s.registry.signIn, s.registry.reports.epoch, s.registry.createdMs = cfg.SignIn, cfg.Epoch, cfg.CreatedMs
-	s.journal = journal.New(journal.Config[event]{
-		Name: "people", Store: cfg.Store, Partition: store.People(), Owner: cfg.Owner,
-		UrgentMax: queueMax, OrdinaryMax: publicQueueMax, Encode: s.encode, Apply: s.apply,
+	s := &Service{cfg: cfg, state: newState(cfg)}
+	s.journal = event.NewJournal(event.Config{
+		Store:    cfg.Store,
+		Owner:    cfg.Owner,
+		SignIn:   cfg.SignIn,
+		Validate: s.state.registry.Validate,
+		Apply:    s.apply,
 	})
-	return s, s.journal.CatchUp(ctx)
+	s.connect()
+	return s, s.journal.Load(ctx)
+}
+
+// connect creates the service of each subject.
+func (s *Service) connect() {
+	cfg, j, reg := s.cfg, s.journal, s.state.registry
+	table := rows.NewTable(cfg.Store, cfg.CachedRows)
+	gate := newClaimGate(cfg.Log)
+	lvl := level.NewService(level.Config{
+		Store:              cfg.Store,
+		Journal:            j,
+		Gate:               cfg.Gate,
+		ExcludeOldReleases: cfg.ExcludeOldReleases,
+	}, &s.state.level)
+	dir := &Directory{journal: j, registry: reg, rows: table, store: cfg.Store, signIn: cfg.SignIn}
+	reserver := &reserver{rows: table, directory: dir, level: lvl}
+	changer := &personChanger{journal: j, directory: dir, level: lvl}
+
+	s.Directory = dir
+	s.Names = &Names{
+		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
+		reserver: reserver, changer: changer, gate: gate, signIn: cfg.SignIn,
+	}
+	s.Invites = &Invites{journal: j, registry: reg, directory: dir, reserver: reserver}
+	s.Links = &Links{
+		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
+		reserver: reserver, changer: changer, gate: gate, signIn: cfg.SignIn,
+	}
+	s.Roles = &Roles{journal: j, registry: reg, directory: dir, level: lvl, reserver: reserver, links: s.Links}
+	s.Erasures = &Erasures{
+		journal: j, registry: reg, rows: table, directory: dir,
+		changer: changer, store: cfg.Store, wake: make(chan struct{}, 1),
+	}
+	s.Room = &Room{journal: j, state: &s.state.room}
+
+	s.Reports = reports.NewService(j, s.state.reports, dir)
+	s.Bans = bans.NewHistory(j, s.state.bans)
+	s.Bulk = bans.NewBulk(j, s.state.bans, s.state.reports)
+	s.Hiding = bans.NewHiding(j, s.state.bans)
+	s.Corrections = &Corrections{journal: j, state: &s.state.corrections, boardCreatedMs: cfg.CreatedMs}
+	s.Level = lvl
 }
 
 // Close stops the service. Pending changes end with an unknown outcome.
@@ -119,7 +156,10 @@ func (s *Service) Close() {
 	s.journal.Close()
 }
 
-// poll reads the records of other nodes, and a hold that one of them may have stored.
+// Refresh reads the events of other nodes now.
+func (s *Service) Refresh(ctx context.Context) error { return s.journal.Refresh(ctx, event.StaffQueue) }
+
+// poll reads the events of other nodes, and a hold on the level that one of them may have stored.
 func (s *Service) poll(ctx context.Context) error {
 	err := s.journal.Poll(ctx)
 	if errors.Is(err, store.ErrFormat) && s.cfg.Outdated != nil {
@@ -128,118 +168,41 @@ func (s *Service) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.readHold(ctx)
+	return s.Level.ReadHold(ctx)
 }
 
-// submit queues a change by a host or an operator, and waits for its outcome.
-func (s *Service) submit(ctx context.Context, decide decision) error {
-	return s.journal.Submit(ctx, journal.Urgent, func() (*event, error) {
-		return decide(s.registry, time.Now().UnixMilli())
-	})
-}
-
-// submitPublic is submit for changes that anybody may request. The change is skipped if ctx ends while it is queued.
-func (s *Service) submitPublic(ctx context.Context, decide decision) error {
-	return s.journal.Submit(ctx, journal.Ordinary, func() (*event, error) {
-		if ctx.Err() != nil {
-			return nil, board.ErrRegistryBusy
+// apply applies the journal's next event, and tells those who have to act on it.
+func (s *Service) apply(ctx context.Context, e *event.Event) error {
+	upgraded, isUpgrade := e.Body.(event.Upgraded)
+	if isUpgrade { // the event may come from another store, or from an edge, which cannot exclude old releases
+		if err := s.cfg.ExcludeOldReleases(ctx); err != nil {
+			return err
 		}
-		return decide(s.registry, time.Now().UnixMilli())
-	})
-}
+	}
+	levelBefore := s.Level.Current()
 
-// afterReading reads other nodes' records before it decides. Without that, a refusal could be based on an outdated registry.
-func (s *Service) afterReading(decide decision) decision {
-	return func(reg *Registry, nowMs int64) (*event, error) {
-		if err := s.journal.CatchUp(s.journal.Context()); err != nil {
-			return nil, err
-		}
-		return decide(reg, nowMs)
-	}
-}
+	s.journal.Lock()
+	effects := s.state.apply(e)
+	s.journal.Unlock()
 
-// refresh reads the records of other nodes now. submit is Service.submit or Service.submitPublic.
-func (s *Service) refresh(ctx context.Context, submit func(context.Context, decision) error) error {
-	if !s.cfg.Store.Capabilities().Shared {
-		return nil
+	if isUpgrade && s.started && upgraded.Level > levelBefore {
+		s.logLevelRise(upgraded)
 	}
-	return submit(ctx, s.afterReading(func(*Registry, int64) (*event, error) { return nil, nil }))
-}
-
-// dryRun returns the error that a decision would give now. A request checks that before it reserves a name, which cannot be undone.
-func (s *Service) dryRun(decide decision) error {
-	return read(s, func(reg *Registry) error {
-		_, err := decide(reg, time.Now().UnixMilli())
-		return err
-	})
-}
-
-// read returns what f reads from the registry.
-func read[T any](s *Service, f func(*Registry) T) T {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return f(s.registry)
-}
-
-// encode completes and encodes a new record.
-func (s *Service) encode(e *event) ([]byte, error) {
-	if err := s.registry.validate(e); err != nil { // no node could read past such a record
-		return nil, fmt.Errorf("people: invalid record: %w", err)
+	if _, isErasure := e.Body.(event.Erased); isErasure {
+		worker.Wake(s.Erasures.wake)
 	}
-	e.Attempt, e.SignIn = randomHex(8), s.cfg.SignIn
-	return e.encode()
-}
-
-// apply applies a stored record to the registry, and notifies the watchers.
-func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
-	e, err := decode(stored.Value)
-	if err == nil && e.Kind == kindUpgraded { // it may come from an edge, which cannot do this, or from another store
-		err = s.excludeOldReleases(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	levelBefore := s.registry.level
-	s.mu.Lock()
-	signedOut, err := s.registry.apply(stored.Version, e)
-	s.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	if s.started && s.registry.level > levelBefore {
-		s.logLevelRise(e)
-	}
-	var changed []board.UserID
-	switch {
-	case e.Kind == kindRole || (e.External && e.Role != board.RoleNone):
-		changed = append(changed, s.registry.byID[e.IDs[0]].User)
-	case e.changesName():
-		changed = append(changed, e.Users[0])
-	}
-	if e.Kind == kindErased {
-		worker.Wake(s.erasures)
-	}
-	s.notify(signedOut, changed)
+	s.notify(effects)
 	return nil
 }
 
-func randomHex(n int) string {
-	b := make([]byte, n)
-	rand.Read(b)
-	return hex.EncodeToString(b)
-}
-
-// FirstSignIn returns the sign-in mode in which the registry's first event was written, or "" for an empty registry.
-func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
-	for entry, err := range st.Journal(ctx, store.People(), 1) {
-		if err != nil {
-			return "", fmt.Errorf("people: read: %w", err)
-		}
-		e, err := decode(entry.Value)
-		if err != nil {
-			return "", err
-		}
-		return cmp.Or(e.SignIn, "invite"), nil
+// logLevelRise tells the operator that the way back to a release has ended. Every running node does that.
+func (s *Service) logLevelRise(upgraded event.Upgraded) {
+	log := s.cfg.Log.With("oldest_release", feature.OldestRelease(upgraded.Level))
+	if upgraded.By != "" {
+		log = log.With("by", upgraded.By)
 	}
-	return "", nil
+	if upgraded.Why != "" { // 0.4.0 and older store none
+		log = log.With("why", upgraded.Why)
+	}
+	log.Info("the board's level has risen, so older releases can no longer open it")
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -30,7 +31,7 @@ func TestRevocationReachesOtherNodes(t *testing.T) {
 	invite := makeInvites(t, here, board.InviteRequest{Count: 1})[0]
 	mustUse(t, there, invite.ID, "ann", "ann") // this node has not read the invite yet
 	mustUse(t, here, invite.ID, "", "ann")
-	if _, err := here.Revoke(t.Context(), []string{"ann"}, "zoe", ""); err != nil {
+	if _, err := here.Links.Revoke(t.Context(), []string{"ann"}, "zoe", ""); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the other node notifies its watcher", func() bool { return notified.Load() != nil })
@@ -48,7 +49,7 @@ func TestNewInviteWorksOnOtherNodes(t *testing.T) {
 		user := board.UserID(fmt.Sprintf("guest %d", i))
 		id := makeInvites(t, here, board.InviteRequest{Count: 1})[0].ID
 		mustUse(t, here, id, board.Name(user), user)
-		if _, err := there.EntryOf(t.Context(), user, id); err != nil {
+		if _, err := there.Directory.EntryOf(t.Context(), user, id); err != nil {
 			t.Fatalf("%s: %v", user, err)
 		}
 	}
@@ -58,7 +59,7 @@ func TestNewInviteWorksOnOtherNodes(t *testing.T) {
 	failing := mem.NewShared(core)
 	isolated := open(t, failing)
 	failing.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(store.ErrBusy) })
-	if _, err := isolated.EntryOf(t.Context(), "ann", "01"); !errors.Is(err, store.ErrBusy) {
+	if _, err := isolated.Directory.EntryOf(t.Context(), "ann", "01"); !errors.Is(err, store.ErrBusy) {
 		t.Errorf("while the store fails: got %v, want ErrBusy", err)
 	}
 }
@@ -68,9 +69,9 @@ func TestLostConflict(t *testing.T) {
 	st := mem.New()
 	s := open(t, st)
 	id := makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID
-	loseNextCommit := func(e event) {
+	loseNextCommit := func(body event.Body) {
 		t.Helper()
-		value, err := e.encode()
+		value, err := event.Encode(event.New(1, body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,14 +79,14 @@ func TestLostConflict(t *testing.T) {
 		rival := &store.Commit{Partition: store.People(), Head: store.Head{Version: version, Attempt: 7}, Rows: []store.Row{{Value: value}}}
 		scriptCommits(st, 1, mem.Conflict(rival))
 	}
-	loseNextCommit(event{Kind: kindLinkUsed, IDs: []string{id}, Names: []board.Name{"Bob"}, AtMs: 1})
+	loseNextCommit(event.LinkUsed{ID: id, Owner: event.Owner{Name: "Bob"}})
 	mustUse(t, s, id, "Ann", "Bob") // the same person's other device was faster
-	loseNextCommit(event{Kind: kindCreated, IDs: []string{"00000000000000aa"}, Names: []board.Name{"Cleo"}, AtMs: 1})
+	loseNextCommit(event.Created{Entries: []event.NewEntry{{ID: "00000000000000aa", Owner: event.Owner{Name: "Cleo"}}}})
 	if list := makeInvites(t, s, board.InviteRequest{Count: 1}); list[0].State(1) != "open" || len(entries(t, s)) != 3 {
 		t.Errorf("got %+v among %+v, want a third, open invite", list, entries(t, s))
 	}
-	loseNextCommit(event{Kind: kindRevoked, IDs: []string{id}, AtMs: 1})
-	if revoked, err := s.Revoke(t.Context(), []string{"Bob", "Cleo"}, "zoe", ""); err != nil || len(revoked) != 1 || revoked[0].Name != "Cleo" {
+	loseNextCommit(event.Revoked{Entries: []event.Ref{{ID: id}}})
+	if revoked, err := s.Links.Revoke(t.Context(), []string{"Bob", "Cleo"}, "zoe", ""); err != nil || len(revoked) != 1 || revoked[0].Name != "Cleo" {
 		t.Errorf("got %+v, %v; want only Cleo revoked", revoked, err)
 	}
 }
@@ -114,13 +115,13 @@ func TestStoreUnavailable(t *testing.T) {
 	st := mem.New()
 	s := open(t, st)
 	scriptCommits(st, math.MaxInt64, mem.Refuse(store.ErrFull))
-	if list, err := s.CreateInvites(t.Context(), board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, store.ErrFull) || list != nil {
+	if list, err := s.Invites.Create(t.Context(), board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, store.ErrFull) || list != nil {
 		t.Errorf("got %v, %v; want ErrFull", list, err)
 	}
 	scriptCommits(st, math.MaxInt64, mem.UnknownDropped())
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if list, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, board.ErrUnknown) || list != nil {
+	if list, err := s.Invites.Create(ctx, board.InviteRequest{Count: 1, By: "zoe"}); !errors.Is(err, board.ErrUnknown) || list != nil {
 		t.Errorf("got %v, %v; want ErrUnknown", list, err)
 	}
 	if len(entries(t, s)) != 0 {
@@ -146,7 +147,7 @@ func TestOutagesShowInTheStatusUntilClose(t *testing.T) {
 		st.SetScript(nil)
 		wantWarnings("after the outage", 0)
 		scriptCommits(st, math.MaxInt64, mem.UnknownDropped())
-		go s.SetRoom(t.Context(), true, "zoe", "")
+		go s.Room.Set(t.Context(), true, "zoe", "")
 		wantWarnings("while a commit is stuck", 1)
 
 		s.Close()
@@ -181,9 +182,9 @@ func TestQueueIsBounded(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	var refused, unknown atomic.Int64
-	for range queueMax + 20 {
+	for range event.StaffQueueMax + 20 {
 		wg.Go(func() {
-			switch _, err := s.CreateInvites(ctx, board.InviteRequest{Count: 1, By: "zoe"}); {
+			switch _, err := s.Invites.Create(ctx, board.InviteRequest{Count: 1, By: "zoe"}); {
 			case errors.Is(err, board.ErrRefused):
 				refused.Add(1)
 			case errors.Is(err, board.ErrUnknown):
@@ -196,7 +197,7 @@ func TestQueueIsBounded(t *testing.T) {
 	eventually(t, "the rest is refused", func() bool { return refused.Load() >= 19 })
 	cancel()
 	wg.Wait()
-	if refused.Load()+unknown.Load() != queueMax+20 {
+	if refused.Load()+unknown.Load() != event.StaffQueueMax+20 {
 		t.Errorf("%d refused, %d unknown", refused.Load(), unknown.Load())
 	}
 }

@@ -306,8 +306,8 @@ func TestReportsWhileTheRegistryIsBusy(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	for range 2000 { // more than either queue holds
-		_ = h.deps.Names.AddReport(ended, board.Report{})
-		_, _ = h.deps.Names.SettleReport(ended, "1", board.ReportSettled, "")
+		_ = h.deps.Names.Reports.Add(ended, board.Report{})
+		_, _ = h.deps.Names.Reports.Settle(ended, "1", board.ReportSettled, "")
 	}
 	wantProblem(t, "a report", h.do("POST", "/api/v1/reports", `{"x":1,"y":2,"reason":"bot"}`, contentJSON, ann), 503, "busy")
 	wantProblem(t, "settling", h.admin("POST", "/admin/v1/reports/1", `{"state":"settled"}`), 503, "busy")

@@ -40,7 +40,7 @@ func TestUndoOfAnInterruptedRemoval(t *testing.T) {
 	var removal board.Removal
 	body := fmt.Sprintf(`{"users":[%s],"since_ms":1,"ban_until_ms":%d,"dry_run":false}`, strings.Join(users, ","), board.BannedForever)
 	wantStatus(t, "the removal", h.admin("POST", "/admin/v1/removals", body), 202)
-	path := "/admin/v1/removals/" + h.people.BulkActions()[0].ID
+	path := "/admin/v1/removals/" + h.people.Bulk.Actions()[0].ID
 	eventually(t, "the first job to finish", func() bool {
 		removal = adminGet[board.Removal](h, path)
 		return removal.Placed == board.JobUsersMax

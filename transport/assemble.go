@@ -136,7 +136,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 	s.streams = stream.New(streamLimits, stream.Deps{
 		Journal: deps.Events,
 		Epoch:   deps.Board.Epoch,
-		Names:   deps.Names,
+		Names:   deps.Names.Directory,
 		Clients: s.clients,
 		Metrics: set,
 	})

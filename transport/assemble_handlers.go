@@ -33,7 +33,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Feed:        deps.Board,
 		Chunks:      deps.Board,
 		Tiles:       deps.Board,
-		Names:       deps.Names,
+		Names:       deps.Names.Directory,
 		Clients:     s.clients,
 		Metrics:     set,
 		Settings:    deps.Board.Settings,
@@ -53,7 +53,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 	})
 	s.histories = histories.New(histories.Deps{
 		Source:   deps.History,
-		Names:    deps.Names,
+		Names:    deps.Names.Directory,
 		Clients:  s.clients,
 		Epoch:    deps.Board.Epoch,
 		Settings: deps.Board.Settings,
@@ -61,7 +61,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 	})
 	s.rankings = rankings.New(rankings.Deps{
 		Source:   deps.Rankings,
-		Names:    deps.Names,
+		Names:    deps.Names.Directory,
 		Clients:  s.clients,
 		Settings: deps.Board.Settings,
 		Timeout:  cfg.QueryTimeout,
@@ -120,7 +120,7 @@ func (s *Server) assembleLegacy() (err error) {
 		auth:       s.auth,
 		access:     s.access,
 		adminToken: s.adminToken,
-		names:      deps.Names,
+		names:      deps.Names.Directory,
 		networks:   deps.Networks,
 		sessions:   s.sessions,
 		page:       s.page,

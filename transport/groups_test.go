@@ -23,7 +23,7 @@ const whiteDot = `{"version":0,"title":"Dot","x":1,"y":2,"picture":{"width":1,"h
 func (h *harness) veteran(name string) string {
 	h.t.Helper()
 	who := h.join(name)
-	user, _ := h.deps.Names.UserCalled(h.t.Context(), board.Name(name))
+	user, _ := h.deps.Names.Directory.UserCalled(h.t.Context(), board.Name(name))
 	for nonce := range uint64(5) {
 		h.system.Sessions.Place(h.t.Context(), board.PlaceRequest{User: user, Nonce: nonce + 1})
 	}

@@ -97,7 +97,7 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 		Networks: openNetworks(t, mem.New()),
 		Captchas: captchas.NewUsedTokens(mem.New()),
 		Archive: site.NewLibrary(site.Config{
-			Dir: t.TempDir(), Epoch: testEpoch, Store: mem.New(), Corrections: registry, Settings: fake.Settings,
+			Dir: t.TempDir(), Epoch: testEpoch, Store: mem.New(), Corrections: registry.Corrections, Settings: fake.Settings,
 		}),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
@@ -237,10 +237,11 @@ func openNetworks(t testing.TB, st store.Store) *networks.Service {
 }
 
 // openGroups opens the groups of a single node.
-func openGroups(t testing.TB, registry groups.People) *groups.Service {
+func openGroups(t testing.TB, registry *people.Service) *groups.Service {
 	var reservations groups.Reservations
 	service := groups.Open(groups.Config{
-		Store: mem.New(), People: registry, Log: slog.New(slog.DiscardHandler),
+		Store: mem.New(), Log: slog.New(slog.DiscardHandler),
+		Level: registry.Level, Erasures: registry.Erasures, Moderation: registry.Hiding,
 		Reserve: func(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {
 			return reservations.Reserve(request, time.Now().UnixMilli()), nil
 		},

@@ -51,7 +51,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status.Sessions = s.sessions.Count()
 	status.Watchers = s.live.Watchers()
 	status.Readiness = s.health.withDraining(status.Readiness)
-	status.Upgrade = s.deps.Names.Upgrade()
+	status.Upgrade = s.deps.Names.Level.Report()
 	status.Warnings = append([]string{}, s.Warnings()...) // clients expect a list, never null
 	if s.deps.OtherWarnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.OtherWarnings(status.Warnings)...)

@@ -148,7 +148,7 @@ func TestTokenNeedsValidInvite(t *testing.T) {
 		}
 	}
 	refused("no invite", "Eve", 401, problem.Token)
-	if _, err := h.deps.Names.CreateInvites(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"Bob"}, ExpiresMs: 1}); err != nil {
+	if _, err := h.deps.Names.Invites.Create(t.Context(), board.InviteRequest{Count: 1, Names: []board.UserID{"Bob"}, ExpiresMs: 1}); err != nil {
 		t.Fatal(err)
 	}
 	refused("expired", "Bob", 401, problem.Token)

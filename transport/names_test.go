@@ -129,7 +129,7 @@ func TestOwnersKeepNamesThatAreNowReserved(t *testing.T) {
 	for _, name := range []string{"Moderator.", "[MOD] Tom"} {
 		inPath := url.PathEscape(name)
 		wantProblem(t, "a guest", h.login(inPath), 422, problem.Reserved)
-		entry, err := h.deps.Names.ClaimName(t.Context(), board.Claim{Name: board.UserID(name)}) // as an earlier release did
+		entry, err := h.deps.Names.Names.Claim(t.Context(), board.Claim{Name: board.UserID(name)}) // as an earlier release did
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -67,7 +67,7 @@ func (p *party) report(guest, x, y int) string {
 	if res.StatusCode/100 != 2 {
 		p.t.Fatalf("cannot report: %d %s", res.StatusCode, res.body)
 	}
-	return p.people.Reports()[0].ID
+	return p.people.Reports.List()[0].ID
 }
 
 // crowds describes the answer of GET /raid.

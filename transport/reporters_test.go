@@ -13,7 +13,7 @@ func TestStaffRemovesAReporterWithoutATile(t *testing.T) {
 	h.paint("artist", 1, 2)
 	for _, r := range []board.Report{{Reporter: "anon-troll", Text: "a lie"}, {Reporter: "ann", Text: "rude"}} {
 		r.X, r.Y, r.User, r.Reason = 1, 2, "artist", "picture"
-		if err := h.people.AddReport(t.Context(), r); err != nil {
+		if err := h.people.Reports.Add(t.Context(), r); err != nil {
 			t.Fatal(err)
 		}
 	}

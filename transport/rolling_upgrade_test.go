@@ -164,7 +164,7 @@ func TestClaimFromAnUpgradeCanBeRetried(t *testing.T) {
 	h := startReal(t, nil, func(c *app.Config) { c.PeopleStore = st })
 	h.patchSettings(`"keep_names":true`)
 	st.SetScript(failAfterReservation)
-	if _, err := h.people.ClaimName(t.Context(), board.Claim{Name: "Ann"}); err == nil {
+	if _, err := h.people.Names.Claim(t.Context(), board.Claim{Name: "Ann"}); err == nil {
 		t.Fatal("the claim did not fail")
 	}
 	st.SetScript(nil)

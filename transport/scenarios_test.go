@@ -212,7 +212,7 @@ func TestScenarios(t *testing.T) {
 				anyone: "X-Nothing: none", named: bearerHeader(h.useLink(h.invite(`{"names":["ann"]}`))), operator: asAdmin,
 				moderator: bearerHeader(h.withRole("Ada", board.RoleModerator)), host: bearerHeader(h.withRole("Hal", board.RoleHost)),
 			}[role]
-			founder, _ := h.deps.Names.UserCalled(t.Context(), cmp.Or(map[route.Role]board.Name{moderator: "Ada", host: "Hal"}[role], "ann"))
+			founder, _ := h.deps.Names.Directory.UserCalled(t.Context(), cmp.Or(map[route.Role]board.Name{moderator: "Ada", host: "Hal"}[role], "ann"))
 			if _, err := h.deps.Groups.Found(t.Context(), founder, "Red"); err != nil {
 				t.Fatal(err)
 			}
@@ -344,11 +344,11 @@ func (h *harness) routeOf(mux *route.Mux, request string) string {
 // fill replaces the placeholders of a scenario.
 func (h *harness) fill(text string) string {
 	report := "none"
-	if reports := h.deps.Names.Reports(); len(reports) > 0 {
+	if reports := h.deps.Names.Reports.List(); len(reports) > 0 {
 		report = reports[0].ID
 	}
 	removal := "none"
-	if actions := h.people.BulkActions(); len(actions) > 0 {
+	if actions := h.people.Bulk.Actions(); len(actions) > 0 {
 		removal = actions[0].ID
 	}
 	group := "none"

@@ -57,11 +57,11 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 		return err
 	}
 	starts := k.readStarts(ctx)
-	decisions := newestVisibility(s.People.Corrections(), starts)
+	decisions := newestVisibility(s.People.Corrections.All(), starts)
 	for _, e := range events {
 		decision, ok := decisions[e.startMs]
 		isCorrected := slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == e.endJob })
-		isHidden := history.Event{EndJob: e.endJob}.Hidden(s.People)
+		isHidden := history.Event{EndJob: e.endJob}.Hidden(s.People.Corrections)
 		if ok && *decision.Hidden && !isHidden {
 			err := k.hide(ctx, s, e, decision)
 			if err != nil {
@@ -125,7 +125,7 @@ func (k *keeper) hide(ctx context.Context, s *app.Offline, e event, decision peo
 			"and the board is empty and closed. To go on with that event instead, run placed ctl event show %[1]d, "+
 			"and repeat the restore.", e.number)
 	}
-	correction := s.People.EventCorrection(decision.EndJob) // with its title
+	correction := s.People.Corrections.EventCorrection(decision.EndJob) // with its title
 	correction.Hidden = new(true)
 	return s.Moderation.CorrectEvent(ctx, e.number, correction, decision.By, hiddenAgain)
 }

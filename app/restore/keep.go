@@ -169,7 +169,7 @@ func (k *keeper) apply(ctx context.Context, s *app.Offline) error {
 	if err := k.fromEach(ctx, keepRemovalEnds); err != nil {
 		return err
 	}
-	if err := s.People.BlankErased(ctx); err != nil {
+	if err := s.People.Erasures.BlankAll(ctx); err != nil {
 		k.log.Warn("erased names are only hidden until the node removes them", "err", err)
 	}
 	if err := s.Groups.Poll(ctx); err != nil {

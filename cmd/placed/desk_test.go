@@ -14,7 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/reports"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -285,15 +285,15 @@ func TestDeskFloodOfReports(t *testing.T) {
 	flood.Wait()
 	removal.want(200)
 	for i, r := range replies {
-		if i%places < people.ReportsPerHour {
+		if i%places < reports.PerHour {
 			r.want(202)
 		} else {
 			r.want(429, "Try again in")
 		}
 	}
-	reports := decodeReply[[]board.Report](hal.desk("GET", "/reports", ""))
-	if len(reports) != people.ReportsPerHour || slices.ContainsFunc(reports, func(r board.Report) bool { return r.Count != flooders }) {
-		t.Errorf("reports: %+v", reports)
+	listed := decodeReply[[]board.Report](hal.desk("GET", "/reports", ""))
+	if len(listed) != reports.PerHour || slices.ContainsFunc(listed, func(r board.Report) bool { return r.Count != flooders }) {
+		t.Errorf("reports: %+v", listed)
 	}
 }
 

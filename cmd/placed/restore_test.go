@@ -148,7 +148,7 @@ func storeRemoval(t *testing.T, dir string, user board.UserID) {
 	}
 	defer service.Close()
 	scope := board.RemovalScope{Rect: board.Rect{Width: 20, Height: 20}, SinceMs: 1, BanUntilMs: board.BannedForever}
-	if _, err := service.BeginRemoval(t.Context(), board.BulkAction{By: "op", Why: "a raid", Users: []board.UserID{user}, Scope: scope}); err != nil {
+	if _, err := service.Bulk.BeginRemoval(t.Context(), board.BulkAction{By: "op", Why: "a raid", Users: []board.UserID{user}, Scope: scope}); err != nil {
 		t.Fatal(err)
 	}
 }

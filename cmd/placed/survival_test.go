@@ -201,7 +201,7 @@ func readSurvivalTable(t *testing.T) map[string][]string {
 var storedKinds = []struct{ files, prefix, pattern string }{
 	{"store/*.go", "", `(?m)^\t(Class\w+) +Class =`},
 	{"store/claims.go", "", `(?m)^\t(\w+Prefix) += "`},
-	{"people/*.go", "people:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
+	{"people/internal/event/*.go", "people:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
 	{"people/groups/*.go", "groups:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
 	{"cmd/placed/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"|DataDir, "([\w.-]+)"\)`},
 	{"cmd/placed/internal/*/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"`},

@@ -18,7 +18,7 @@ import (
 // TemplatesAt replays the journal up to closedMs. It returns the versions of all templates, and who followed which
 // group at that time. A template's versions come oldest first. The result does not depend on moderation.
 func (s *Service) TemplatesAt(ctx context.Context, closedMs int64) ([]artwork.Version, map[board.UserID]board.GroupID, error) {
-	past := newState(s.cfg.People)
+	past := newState(s.cfg.Moderation)
 	for stored, err := range s.cfg.Store.Journal(ctx, store.Groups(), 1) {
 		var e event
 		if err == nil {

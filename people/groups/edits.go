@@ -14,7 +14,7 @@ import (
 // Found makes a group, of which the user is the founder and a follower. A retry returns the same group.
 // The error wraps board.ErrNameTaken if the name looks like another group's, and feature.ErrWaiting during an upgrade.
 func (s *Service) Found(ctx context.Context, user board.UserID, name board.Name) (board.GroupID, error) {
-	if err := s.cfg.People.UseFeature(ctx, feature.Groups); err != nil {
+	if err := s.cfg.Level.UseFeature(ctx, feature.Groups); err != nil {
 		return "", err
 	}
 	random := board.GroupID(strings.ToLower(rand.Text()[:board.GroupIDChars]))

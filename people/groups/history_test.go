@@ -28,8 +28,8 @@ func (m *fakeModeration) RemovedSince(user board.UserID, sinceMs int64) bool {
 func (m *fakeModeration) Reversed(by string, atMs int64) bool {
 	return m.Removed(board.UserID(by), atMs)
 }
-func (m *fakeModeration) HidingChanges([]board.UserID) uint64 { return m.changes }
-func (m *fakeModeration) HidingRevision() uint64              { return m.changes }
+func (m *fakeModeration) Changes([]board.UserID) uint64 { return m.changes }
+func (m *fakeModeration) Revision() uint64              { return m.changes }
 
 // hide hides what these authors have made since a time, and shows everything else.
 func (c core) hide(sinceMs int64, authors ...board.UserID) {

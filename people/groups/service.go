@@ -23,32 +23,38 @@ import (
 // queueMax is how many changes may wait in each of the two queues. More are refused with board.ErrRegistryBusy.
 const queueMax = 128
 
-// People is the registry of names (package people).
-type People interface {
+// Level is the board's level (package level).
+type Level interface {
 	// UseFeature raises the board's level, or returns an error that wraps feature.ErrWaiting.
 	UseFeature(ctx context.Context, f feature.Feature) error
+}
+
+// Erasures knows the erased users (package people).
+type Erasures interface {
 	// Erased returns all erased users. Later calls return longer lists with the same beginning.
 	Erased() []board.UserID
 	// ErasedAtMs returns when a user was erased.
 	ErasedAtMs(board.UserID) int64
-	Moderation
 }
 
-// Moderation says what removals and undos hide. people.Service describes the methods, which read only memory.
+// Moderation says what removals and undos hide. bans.Hiding describes the methods, which read only memory.
 type Moderation interface {
 	Removed(user board.UserID, madeAtMs int64) bool
 	RemovedSince(user board.UserID, sinceMs int64) bool
 	Reversed(by string, decidedAtMs int64) bool
-	HidingChanges(authors []board.UserID) uint64
-	HidingRevision() uint64
+	Changes(authors []board.UserID) uint64
+	Revision() uint64
 }
 
 // Config is what a Service needs.
 type Config struct {
-	Store  store.Store
-	Owner  store.Owner // of this node's commits
-	People People
-	Log    *slog.Logger
+	Store store.Store
+	Owner store.Owner // of this node's commits
+	Log   *slog.Logger
+
+	Level      Level
+	Erasures   Erasures
+	Moderation Moderation
 	// Event is optional. Without it, the board has one event, which never closes.
 	Event CurrentEvent
 	// Reserve calls Reservations.Reserve on the one node that keeps the reservations.
@@ -70,18 +76,18 @@ type Service struct {
 	stopWorkers func()
 	follows     chan waitingFollow
 	pictures    *lru.Cache // see Service.Picture
-	erasures    int        // how many of People.Erased are done. Only Poll uses it
+	erasures    int        // how many of Erasures.Erased are done. Only Poll uses it
 	renewedAt   time.Time  // see renewQuotasIfDue
 
 	mu        sync.RWMutex // guards state
 	state     *state
-	moderated atomic.Uint64 // the Moderation.HidingRevision that state has applied
+	moderated atomic.Uint64 // the Moderation.Revision that state has applied
 }
 
 // Open starts the service. It reads the journal in the background, so that the node need not wait for it. Calls wait until then.
 func Open(cfg Config) *Service {
 	pictures, _ := lru.New(picturesMax) // only a size below 1 fails
-	s := &Service{cfg: cfg, pictures: pictures, state: newState(cfg.People), follows: make(chan waitingFollow, followsQueuedMax)}
+	s := &Service{cfg: cfg, pictures: pictures, state: newState(cfg.Moderation), follows: make(chan waitingFollow, followsQueuedMax)}
 	s.journal = journal.New(journal.Config[event]{
 		Name: "groups", Store: cfg.Store, Partition: store.Groups(), Owner: cfg.Owner, MayBeMissing: true,
 		UrgentMax: queueMax, OrdinaryMax: queueMax, Encode: encode, Apply: s.apply,
@@ -118,7 +124,7 @@ func (s *Service) Poll(ctx context.Context) error {
 	if len(s.Warnings()) > 0 { // a full journal gets no record that would show the next event
 		s.renewQuotas(ctx)
 	}
-	for _, user := range s.cfg.People.Erased()[s.erasures:] {
+	for _, user := range s.cfg.Erasures.Erased()[s.erasures:] {
 		if err := s.erase(ctx, user); err != nil {
 			return err
 		}
@@ -136,7 +142,7 @@ func (s *Service) erase(ctx context.Context, user board.UserID) error {
 			return nil, nil
 		}
 		// The record has the time of the erasure. The event may have closed since then, and the result must not have the user's groups.
-		return &event{Kind: kindErased, User: user, Attempt: rand.Text(), AtMs: s.cfg.People.ErasedAtMs(user)}, nil
+		return &event{Kind: kindErased, User: user, Attempt: rand.Text(), AtMs: s.cfg.Erasures.ErasedAtMs(user)}, nil
 	})
 }
 
@@ -165,7 +171,7 @@ func (s *Service) submitWithFeature(ctx context.Context, f feature.Feature, queu
 	if err != nil || due == nil {
 		return err
 	}
-	if err := s.cfg.People.UseFeature(ctx, f); err != nil {
+	if err := s.cfg.Level.UseFeature(ctx, f); err != nil {
 		return err
 	}
 	return s.submit(ctx, queue, decide)
@@ -173,7 +179,7 @@ func (s *Service) submitWithFeature(ctx context.Context, f feature.Feature, queu
 
 // lockForReading applies new removals and undos, and takes the read lock. So they show as soon as this node knows them.
 func (s *Service) lockForReading() {
-	if revision := s.cfg.People.HidingRevision(); revision > s.moderated.Load() {
+	if revision := s.cfg.Moderation.Revision(); revision > s.moderated.Load() {
 		s.mu.Lock()
 		if revision > s.moderated.Load() {
 			s.state.applyModeration(time.Now().UnixMilli())

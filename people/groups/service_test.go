@@ -30,18 +30,18 @@ func (p fixedPeople) Erased() []board.UserID                            { return
 func (fixedPeople) Removed(board.UserID, int64) bool                    { return false }
 func (fixedPeople) RemovedSince(board.UserID, int64) bool               { return false }
 func (fixedPeople) Reversed(string, int64) bool                         { return false }
-func (fixedPeople) HidingChanges([]board.UserID) uint64                 { return 0 }
-func (fixedPeople) HidingRevision() uint64                              { return 0 }
+func (fixedPeople) Changes([]board.UserID) uint64                       { return 0 }
+func (fixedPeople) Revision() uint64                                    { return 0 }
 
 func (p fixedPeople) ErasedAtMs(board.UserID) int64 {
 	return cmp.Or(p.erasedMs, time.Now().UnixMilli())
 }
 
 // openNode starts one of several nodes that share data. script may be nil.
-func openNode(t *testing.T, data *mem.Data, people People, script mem.Script) *Service {
+func openNode(t *testing.T, data *mem.Data, people fixedPeople, script mem.Script) *Service {
 	st := mem.NewShared(data)
 	st.SetScript(script)
-	s := Open(Config{Store: st, People: people, Log: slog.New(slog.DiscardHandler)})
+	s := Open(Config{Store: st, Level: people, Erasures: people, Moderation: people, Log: slog.New(slog.DiscardHandler)})
 	t.Cleanup(s.Close)
 	return s
 }

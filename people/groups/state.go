@@ -211,7 +211,7 @@ func (g *group) addAuthor(user board.UserID) {
 func (st *state) judge() judge { return judge{st.moderation.Removed, st.moderation.Reversed} }
 
 // versionNow returns the version that a group has after a refresh. All nodes come to the same number, and it never falls.
-func (st *state) versionNow(g *group) uint64 { return g.edits + st.moderation.HidingChanges(g.authors) }
+func (st *state) versionNow(g *group) uint64 { return g.edits + st.moderation.Changes(g.authors) }
 
 // refresh derives what readers see of a group.
 func (st *state) refresh(g *group) {

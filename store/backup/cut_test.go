@@ -232,7 +232,7 @@ func TestCopyDuringClaims(t *testing.T) {
 		claiming.Go(func() {
 			for n := range players {
 				time.Sleep(3 * time.Millisecond)
-				_, _ = names.ClaimName(t.Context(), claim(n)) // some names look alike
+				_, _ = names.Names.Claim(t.Context(), claim(n)) // some names look alike
 			}
 		})
 		if err := copyBoard(t.Context(), slowStore(source.Data(), 20*time.Millisecond), memLoader{copied}, nil); err != nil {
@@ -246,12 +246,12 @@ func TestCopyDuringClaims(t *testing.T) {
 		defer restored.Close()
 		found := 0
 		for n := range players {
-			name, _ := restored.NameOf(t.Context(), claim(n).User)
+			name, _ := restored.Directory.NameOf(t.Context(), claim(n).User)
 			if name == board.Name(claim(n).Name) {
-				if found++; restored.CheckFree(t.Context(), name) == nil {
+				if found++; restored.Names.CheckFree(t.Context(), name) == nil {
 					t.Errorf("%q has an owner, but is free", name)
 				}
-			} else if _, err := restored.ByAccount(t.Context(), claim(n).Account); err == nil {
+			} else if _, err := restored.Directory.ByAccount(t.Context(), claim(n).Account); err == nil {
 				t.Errorf("the account of %q has no user", claim(n).Name)
 			}
 		}

@@ -79,7 +79,7 @@ func (g *deskGuard) whyNoRole(ctx context.Context, user board.UserID) string {
 			continue
 		}
 		if action.Role == board.RoleNone {
-			remover := staff.WithNames(ctx, g.registry, naming.Namer.By, action.By)
+			remover := staff.WithNames(ctx, g.registry.Directory, naming.Namer.By, action.By)
 			return remover + " removed your role. Ask a host if you need it again"
 		}
 		break // only the newest change of the user's role counts

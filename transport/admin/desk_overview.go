@@ -61,7 +61,7 @@ func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error
 	defer cancel()
 	status := h.status(ctx)
 	overview := Overview{
-		Role:     h.registry.RoleOf(route.CallerOf(r).User),
+		Role:     h.registry.Roles.Of(route.CallerOf(r).User),
 		URL:      h.guestURL(r),
 		People:   status.Online,
 		Settings: h.board.Settings(),
@@ -73,7 +73,7 @@ func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error
 	if overview.Role == board.RoleHost {
 		overview.Addresses = h.guestAddresses(r)
 	}
-	for _, report := range h.registry.Reports() {
+	for _, report := range h.registry.Reports.List() {
 		if report.State == board.ReportOpen {
 			overview.OpenReports++
 		}
@@ -82,7 +82,7 @@ func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error
 		overview.FrozenBy, overview.FrozenWhy = h.moderation.FrozenBy(ctx, overview.Settings.Version)
 	}
 	overview.JobsRunning = h.moderation.Running(ctx)
-	staff.ReplaceIDs(ctx, h.registry, func(n naming.Namer) {
+	staff.ReplaceIDs(ctx, h.registry.Directory, func(n naming.Namer) {
 		n.Settings(&overview.Settings)
 		n.By(&overview.FrozenBy)
 	})

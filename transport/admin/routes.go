@@ -35,7 +35,12 @@ func setupRoutes(deps *Deps, pictures *staff.PictureGate) []route.Route {
 			Auth:        deps.Auth,
 		},
 		&setup.Uploads{Attachments: deps.Attachments, Pictures: pictures, ParsePalette: deps.ParsePalette},
-		&setup.Events{Archive: deps.Events, Moderation: deps.Moderation, Board: deps.Board, Names: deps.Registry},
+		&setup.Events{
+			Archive:    deps.Events,
+			Moderation: deps.Moderation,
+			Board:      deps.Board,
+			Names:      deps.Registry.Directory,
+		},
 	)
 }
 
@@ -46,7 +51,7 @@ func moderateRoutes(deps *Deps, users *staff.UserFinder, pictures *staff.Picture
 			Runner:     deps.Operations,
 			Moderation: deps.Moderation,
 			Board:      deps.Board,
-			Names:      deps.Registry,
+			Names:      deps.Registry.Directory,
 			Users:      users,
 			Log:        deps.Log,
 		},
@@ -61,13 +66,13 @@ func moderateRoutes(deps *Deps, users *staff.UserFinder, pictures *staff.Picture
 			Moderation: deps.Moderation,
 			Board:      deps.Board,
 			Extent:     deps.Operations,
-			Names:      deps.Registry,
+			Names:      deps.Registry.Directory,
 			Users:      users,
 		},
 		&moderate.ModeratorUndo{Moderation: deps.Moderation, Board: deps.Board, Registry: deps.Registry, Users: users},
-		moderate.NewPainters(deps.Moderation, deps.Registry),
+		moderate.NewPainters(deps.Moderation, deps.Registry.Directory),
 		&moderate.Reports{Registry: deps.Registry, RegistryErrors: deps.Auth.RegistryErrors},
-		&moderate.Groups{Groups: deps.Groups, Moderation: deps.Moderation, Names: deps.Registry, Users: users},
+		&moderate.Groups{Groups: deps.Groups, Moderation: deps.Moderation, Names: deps.Registry.Directory, Users: users},
 	)
 }
 
@@ -123,7 +128,7 @@ func deskOnlyRoutes(deps *Deps) []route.Route {
 			guestURL:       deps.GuestURL,
 			guestAddresses: deps.GuestAddresses,
 		},
-		&moderate.Log{Moderation: deps.Moderation, Names: deps.Registry},
+		&moderate.Log{Moderation: deps.Moderation, Names: deps.Registry.Directory},
 	)
 }
 

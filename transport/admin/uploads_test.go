@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/memlimit"
+	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
@@ -55,7 +56,11 @@ func (u *watchedUploads) PutBlob(context.Context, []byte) (string, error) {
 // A picture may take hundreds of megabytes. Several at once would end a small node, and the event with it.
 func TestPicturesAreDecodedOneAtATime(t *testing.T) {
 	uploads := &watchedUploads{t: t}
-	uploads.api = New(Deps{Auth: &auth.Authenticator{}, Attachments: &attachment.Store{Blobs: uploads}})
+	uploads.api = New(Deps{
+		Registry:    &people.Service{},
+		Auth:        &auth.Authenticator{},
+		Attachments: &attachment.Store{Blobs: uploads},
+	})
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {
@@ -89,7 +94,7 @@ func TestPicturesObeyTheMemoryLimit(t *testing.T) {
 		"a large file without a limit": {0, logo, padded, ""},
 	} {
 		var log strings.Builder
-		api := New(Deps{
+		api := New(Deps{Registry: &people.Service{}, 
 			Memory: c.limit, Attachments: &attachment.Store{Blobs: discardedBlobs{}},
 			Auth: &auth.Authenticator{}, Log: slog.New(slog.NewTextHandler(&log, nil)),
 		})

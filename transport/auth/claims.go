@@ -52,7 +52,7 @@ func (c *claims) submit(ctx context.Context, who Identity, claim board.Claim) (I
 	claim.Name = board.UserID(who.Name)
 	claim.SinceMs = who.sinceMs
 	claim.WaitMs = who.waitMs
-	entry, err := c.registry.ClaimName(ctx, claim)
+	entry, err := c.registry.Names.Claim(ctx, claim)
 	if err != nil {
 		return Identity{}, c.registryErrors.forSignIn(err)
 	}
@@ -86,7 +86,7 @@ func (c *claims) recoverLost(ctx context.Context, refused Identity) (Identity, b
 	}
 	readCtx, cancel := context.WithTimeout(ctx, c.queryTimeout)
 	defer cancel()
-	entry, err := c.registry.EntryOf(readCtx, user, "")
+	entry, err := c.registry.Directory.EntryOf(readCtx, user, "")
 	if err != nil {
 		return Identity{}, false
 	}

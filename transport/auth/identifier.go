@@ -177,7 +177,7 @@ func (id *Identifier) isBanned(ctx context.Context, who Identity) bool {
 	defer cancel()
 	status, err := id.status.UserStatus(ctx, who.User)
 	if err != nil {
-		status.BannedUntil = id.registry.RecordedBan(who.User).UntilMs
+		status.BannedUntil = id.registry.Bans.Recorded(who.User).UntilMs
 	}
 	return status.BannedUntil > time.Now().UnixMilli()
 }

@@ -108,7 +108,7 @@ func (id *Identifier) lookUpExternal(r *http.Request, who Identity, given string
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), id.queryTimeout)
 	defer cancel()
-	user, err := id.registry.UserOfProvider(ctx, nameAsID)
+	user, err := id.registry.Directory.UserOfProvider(ctx, nameAsID)
 	if err != nil {
 		return who, problem.Store(err)
 	}

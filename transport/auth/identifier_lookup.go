@@ -28,9 +28,9 @@ func (id *Identifier) lookUp(r *http.Request, who Identity) (Identity, error) {
 	onlyUsesName := !who.hasEntry() && !who.Anonymous && !id.mode.isExternal()
 	if onlyUsesName { // another user may own that name by now
 		who.watchForClaim = !who.nameOnly() && !id.clients.Of(r).Unlimited
-		entry, err = id.registry.Owner(ctx, board.Name(who.User))
+		entry, err = id.registry.Directory.Owner(ctx, board.Name(who.User))
 	} else {
-		entry, err = id.registry.EntryOf(ctx, who.User, who.entry)
+		entry, err = id.registry.Directory.EntryOf(ctx, who.User, who.entry)
 	}
 	if !storeFailed(err) {
 		return id.checkEntry(who, entry, err)
@@ -47,7 +47,7 @@ func (id *Identifier) lookUp(r *http.Request, who Identity) (Identity, error) {
 // lookUpInMemory is lookUp without the store. It sees only the registry's journal, which each node keeps in memory.
 // The entries that players have claimed are not in the journal, but everything that ends their sign-ins is.
 func (id *Identifier) lookUpInMemory(who Identity) (Identity, error) {
-	entry, err := id.registry.JournalEntryOf(who.User)
+	entry, err := id.registry.Directory.JournalEntryOf(who.User)
 	hasClaimedEntry := errors.Is(err, board.ErrEntryUnknown) && who.hasEntry() && id.mode.HasNewcomers()
 	if hasClaimedEntry {
 		who.Name = entry.FullName()
@@ -61,7 +61,7 @@ func (id *Identifier) lookUpInMemory(who Identity) (Identity, error) {
 func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr error) (Identity, error) {
 	who.Name = entry.FullName()
 	if id.mode.isExternal() { // the provider or the proxy vouches for the user
-		if id.registry.LockedOut(who.User) {
+		if id.registry.Directory.LockedOut(who.User) {
 			return Identity{}, errLockedOut
 		}
 		if entryErr == nil && !who.nameOnly() {
@@ -80,7 +80,7 @@ func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr e
 		return who, nil
 	case entryErr != nil:
 		return Identity{}, entryErr
-	case who.nameOnly() && !id.registry.LinkReplaced(entry.User):
+	case who.nameOnly() && !id.registry.Directory.LinkReplaced(entry.User):
 		// Such a token may still paint under the name, without its role, until the name gets a new link.
 		who.User = entry.User
 		return who, nil
@@ -98,7 +98,7 @@ func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr e
 // wasReplaced reports whether an anonymous visitor has become another user, whose ID is the name that they chose.
 // If they have claimed that name, the registry knows it. If they only use it, only the node that let them knows it.
 func (id *Identifier) wasReplaced(anonymous board.UserID) bool {
-	return id.replaced.has(anonymous) || id.registry.Has(id.signer.claimID(anonymous))
+	return id.replaced.has(anonymous) || id.registry.Directory.Has(id.signer.claimID(anonymous))
 }
 
 // SignedOut reports whether a sign-in has ended since Identify returned it: its token has expired, or its name was
@@ -116,6 +116,6 @@ func (id *Identifier) SignedOut(who Identity, now time.Time) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), id.queryTimeout)
 	defer cancel()
-	owner, _ := id.registry.Owner(ctx, board.Name(who.User)) // if the store fails, the sign-in goes on
+	owner, _ := id.registry.Directory.Owner(ctx, board.Name(who.User)) // if the store fails, the sign-in goes on
 	return owner.ID != ""
 }

@@ -115,7 +115,7 @@ func (n *Newcomers) checkRoomCode(r *http.Request) error {
 
 // RoomCode returns the eight letters that newcomers need, or "" if they need none.
 func (n *Newcomers) RoomCode() string {
-	seed := n.registry.RoomSeed()
+	seed := n.registry.Room.Seed()
 	if seed == "" || !n.mode.HasNewcomers() {
 		return ""
 	}

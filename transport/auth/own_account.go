@@ -55,7 +55,7 @@ func (o *ownAccount) postReplaceLink(w http.ResponseWriter, r *http.Request) err
 	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)
 	defer cancel()
 	change := board.PersonChange{User: who.User, Link: who.entry, By: string(who.User)}
-	entry, err := o.registry.ReplaceLink(ctx, change)
+	entry, err := o.registry.Links.Replace(ctx, change)
 	if err != nil {
 		return o.registryErrors.forPlayer(err)
 	}
@@ -83,7 +83,7 @@ func (o *ownAccount) postErase(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)
 	defer cancel()
-	if _, err := o.registry.Erase(ctx, board.PersonChange{User: who.User, By: string(who.User)}); err != nil {
+	if _, err := o.registry.Erasures.Erase(ctx, board.PersonChange{User: who.User, By: string(who.User)}); err != nil {
 		return o.registryErrors.forPlayer(err)
 	}
 	return o.issuer.postLogout(w, r)

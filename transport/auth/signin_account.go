@@ -69,7 +69,7 @@ func newAccountFlow(cfg Config, deps Deps, parts *shared, signIn *accountSignIn)
 func (s *accountSignIn) signInVerified(w http.ResponseWriter, r *http.Request, person oauth.Person) accounts.Outcome {
 	ctx, cancel := context.WithTimeout(r.Context(), s.queryTimeout)
 	defer cancel()
-	entry, err := s.registry.ByAccount(ctx, person.Account)
+	entry, err := s.registry.Directory.ByAccount(ctx, person.Account)
 	switch {
 	case errors.Is(err, board.ErrEntryUnknown):
 		s.accountCookie.Set(w, r, person.Account)
@@ -112,7 +112,7 @@ func (s *accountSignIn) chooseName(w http.ResponseWriter, r *http.Request) (Iden
 	user := names.GeneratedID(s.signer.derive("user of account", account))
 	// A known user is from another sign-in mode, and keeps their cooldown and ban.
 	// While older nodes run, every owner's ID has to be their name.
-	if known || s.registry.NamesAreIDs() {
+	if known || s.registry.Level.NamesAreIDs() {
 		user = name.Short()
 	}
 	if s.captchaCookie.Get(r) == account {

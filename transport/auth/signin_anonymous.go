@@ -90,7 +90,7 @@ func (s *AnonymousSignIn) newIdentity(r *http.Request, current Identity) (Identi
 		return Identity{}, err
 	}
 	s.metrics.signIns[signInAnonymous].Inc()
-	s.registry.NoteNewUser(who.User)
+	s.registry.Directory.NoteNewUser(who.User)
 	who.Anonymous = true
 	return who, nil
 }

@@ -51,7 +51,7 @@ func (s *LinkSignIn) URL(entryID string) string {
 // HostCode returns the code of the link that makes somebody the first host.
 // It returns "" if the board has had a host, or has no links.
 func (s *LinkSignIn) HostCode() string {
-	if !s.mode.HasLinks() || s.registry.HadHost() {
+	if !s.mode.HasLinks() || s.registry.Roles.HadHost() {
 		return ""
 	}
 	return s.signer.LinkCode(s.hostEntryID())
@@ -96,9 +96,9 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 		return Identity{}, err
 	}
 	isHostLink := entryID == s.hostEntryID()
-	use := s.registry.UseLink
+	use := s.registry.Links.Use
 	if isHostLink {
-		use = s.registry.UseHostLink
+		use = s.registry.Roles.UseHostLink
 	}
 	entry, err := use(ctx, entryID, keptID, name)
 	needsName := errors.Is(err, board.ErrNameNeeded)
@@ -129,7 +129,7 @@ func (s *LinkSignIn) checkName(
 	}
 	readCtx, cancel := context.WithTimeout(ctx, s.queryTimeout)
 	defer cancel()
-	if owner, _ := s.registry.Owner(readCtx, name); owner.ID != "" {
+	if owner, _ := s.registry.Directory.Owner(readCtx, name); owner.ID != "" {
 		return "", nil // the registry refuses the link, unless it is that owner's
 	}
 

@@ -116,9 +116,9 @@ func (s *NameSignIn) findEntry(ctx context.Context, req nameRequest) (board.Name
 	ctx, cancel := context.WithTimeout(ctx, s.queryTimeout)
 	defer cancel()
 	if req.current.hasEntry() && req.keepsName() {
-		return s.registry.EntryOf(ctx, req.current.User, req.current.entry)
+		return s.registry.Directory.EntryOf(ctx, req.current.User, req.current.entry)
 	}
-	return s.registry.Owner(ctx, req.name)
+	return s.registry.Directory.Owner(ctx, req.name)
 }
 
 // takeOwnedName signs in the owner of a name, and refuses everybody else.
@@ -169,7 +169,7 @@ func (s *NameSignIn) takeFreeName(r *http.Request, req nameRequest) (Identity, e
 // claimFreeName makes the client the owner of a name.
 func (s *NameSignIn) claimFreeName(r *http.Request, req nameRequest) (Identity, error) {
 	// While older nodes run, an owner's ID has to be their name.
-	namesAreIDs := s.registry.NamesAreIDs()
+	namesAreIDs := s.registry.Level.NamesAreIDs()
 	user, err := s.chooseUserID(r, req, namesAreIDs)
 	if err != nil {
 		return Identity{}, err
@@ -190,7 +190,7 @@ func (s *NameSignIn) claimFreeName(r *http.Request, req nameRequest) (Identity, 
 	// If an upgrade has just ended, the client's own earlier try may have reserved the name under its other ID.
 	isTaken := problem.Is(err, problem.NameTaken) && !problem.From(err).Similar
 	switch {
-	case isTaken && namesAreIDs && !s.registry.NamesAreIDs():
+	case isTaken && namesAreIDs && !s.registry.Level.NamesAreIDs():
 		return s.claimFreeName(r, req)
 	case isTaken && keepsAnonymousID && !isLong(req.name):
 		return s.claimAs(r, req, continueAs(req.current, req.name.Short()))
@@ -229,7 +229,7 @@ func (s *NameSignIn) claimAs(r *http.Request, req nameRequest, who Identity) (Id
 func (s *NameSignIn) useFreeName(r *http.Request, req nameRequest) (Identity, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.queryTimeout)
 	defer cancel()
-	if err := s.registry.CheckFree(ctx, req.name); err != nil {
+	if err := s.registry.Names.CheckFree(ctx, req.name); err != nil {
 		return Identity{}, s.registryErrors.forSignIn(err)
 	}
 	if !req.keepsName() {

@@ -190,7 +190,7 @@ func (a *API) namedMember(r *http.Request, who auth.Identity, text string) (boar
 	case names.IsGenerated(name.Short()):
 		return "", problem.New(problem.Refused, "an editor needs a name. Ask the player to choose one")
 	}
-	alike, err := a.deps.Names.Like(r.Context(), name)
+	alike, err := a.deps.Names.Directory.Like(r.Context(), name)
 	if err != nil {
 		return "", problem.Store(err)
 	}
@@ -199,7 +199,7 @@ func (a *API) namedMember(r *http.Request, who auth.Identity, text string) (boar
 		idMatches := strings.EqualFold(string(user), string(name)) // a user without an entry has their ID as a name
 		return idMatches || slices.ContainsFunc(alike, isUser)
 	})
-	called, err := a.deps.Names.NamesOf(r.Context(), members)
+	called, err := a.deps.Names.Directory.NamesOf(r.Context(), members)
 	if err != nil {
 		return "", problem.Store(err)
 	}
@@ -208,7 +208,7 @@ func (a *API) namedMember(r *http.Request, who auth.Identity, text string) (boar
 	if len(members) == 1 {
 		return members[0], nil
 	}
-	return a.deps.Names.UserCalled(r.Context(), name)
+	return a.deps.Names.Directory.UserCalled(r.Context(), name)
 }
 
 // putTemplate answers PUT /api/v1/groups/{group}/templates/{template}.

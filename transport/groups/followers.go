@@ -35,7 +35,8 @@ func (a *API) writeMine(w http.ResponseWriter, r *http.Request, who auth.Identit
 	editing, err := a.deps.Groups.List(r.Context(), mayEdit)
 	naming.Each(editing, func(g *board.GroupSummary) { g.NamedBy = "" }) // only the staff sees authors
 	if err == nil {
-		err = naming.Apply(r.Context(), a.deps.Names, func(n naming.Namer) { naming.Each(editing, n.GroupSummary) })
+		nameGroups := func(n naming.Namer) { naming.Each(editing, n.GroupSummary) }
+		err = naming.Apply(r.Context(), a.deps.Names.Directory, nameGroups)
 	}
 	if err != nil {
 		return err

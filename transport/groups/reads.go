@@ -65,7 +65,7 @@ func (a *API) encode(ctx context.Context, id board.GroupID, version uint64) (enc
 		return encodedGroup{}, err
 	}
 	nameEditors := func(n naming.Namer) { naming.Each(g.Editors, n.User) } // an ID may be a former name
-	if err := naming.Apply(ctx, a.deps.Names, nameEditors); err != nil {
+	if err := naming.Apply(ctx, a.deps.Names.Directory, nameEditors); err != nil {
 		return encodedGroup{}, err
 	}
 	key := encodedKey{GroupVersion: board.GroupVersion{ID: id, Version: g.Version}}

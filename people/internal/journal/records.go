@@ -16,8 +16,8 @@ import (
 const (
 	// CommitTimeout limits one attempt to commit. After a timeout, the outcome is unknown and the commit is retried.
 	CommitTimeout = 5 * time.Second
-	// RetryMin and retryMax bound the exponential backoff between attempts.
-	RetryMin = 20 * time.Millisecond
+	// retryMin and retryMax bound the exponential backoff between attempts.
+	retryMin = 20 * time.Millisecond
 	retryMax = time.Second
 )
 
@@ -46,7 +46,7 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 		Partition: j.cfg.Partition, Rows: []store.Row{{Value: value}},
 		Head: store.Head{Version: j.version + 1, Attempt: rand.Uint64() | 1, Owner: j.cfg.Owner}, // 0 means no attempt
 	}
-	pause := RetryMin
+	var backoff Backoff
 	maybeApplied := false // the commit may have been applied, or may yet be
 	committed := false    // the record is in the journal, even if the read that found it failed later
 	for {
@@ -68,7 +68,7 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 		case !maybeApplied:
 			return false, fmt.Errorf("%s: %w", j.cfg.Name, err)
 		}
-		if err := Sleep(j.ctx, &pause); err != nil {
+		if err := backoff.Sleep(j.ctx); err != nil {
 			return false, fmt.Errorf("%s: %w: %w", j.cfg.Name, board.ErrUnknown, err)
 		}
 	}
@@ -122,11 +122,17 @@ func (j *Journal[R]) IsLoaded() bool {
 	}
 }
 
-// Sleep waits for a pause, and doubles it up to retryMax.
-func Sleep(ctx context.Context, pause *time.Duration) error {
-	if !worker.Sleep(ctx, *pause) {
+// Backoff paces the retries of one write. The zero value is ready.
+type Backoff struct {
+	pause time.Duration // the last one
+}
+
+// Sleep waits twice as long as the last time, between retryMin and retryMax. It fails if ctx ends first.
+func (b *Backoff) Sleep(ctx context.Context) error {
+	b.pause = min(2*b.pause, retryMax)
+	b.pause = max(b.pause, retryMin)
+	if !worker.Sleep(ctx, b.pause) {
 		return ctx.Err()
 	}
-	*pause = min(2*(*pause), retryMax)
 	return nil
 }

@@ -62,14 +62,15 @@ func (h *Bans) getBans(w http.ResponseWriter, r *http.Request) error {
 	}
 	bans = bans[min(offset, len(bans)):]
 	bans = bans[:min(limit, len(bans))]
-	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Registry, naming.Namer.Ban, bans))
+	named := staff.ListWithNames(r.Context(), h.Registry.Directory, naming.Namer.Ban, bans)
+	return httpjson.Write(w, http.StatusOK, named)
 }
 
 // search returns the bans whose names or reasons contain the text. The result still has IDs instead of names.
 func (h *Bans) search(ctx context.Context, bans []board.Ban, text string) []board.Ban {
 	matches := names.Search(text)
 	var found []board.Ban
-	for i, named := range staff.ListWithNames(ctx, h.Registry, naming.Namer.Ban, bans) {
+	for i, named := range staff.ListWithNames(ctx, h.Registry.Directory, naming.Namer.Ban, bans) {
 		if matches(string(named.User), string(named.By), named.Reason, named.Why) {
 			found = append(found, bans[i])
 		}
@@ -144,7 +145,7 @@ func (h *Bans) setBan(w http.ResponseWriter, r *http.Request, body banRequest, u
 	if err != nil {
 		return err
 	}
-	name := staff.NameOf(r.Context(), h.Registry, user)
+	name := staff.NameOf(r.Context(), h.Registry.Directory, user)
 	return httpjson.Write(w, http.StatusOK, map[string]any{"user": name, "until_ms": endsMs})
 }
 

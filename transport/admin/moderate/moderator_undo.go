@@ -65,7 +65,7 @@ func (h *ModeratorUndo) postUndo(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	undo = staff.WithNames(r.Context(), h.Registry, naming.Namer.ModeratorUndo, undo)
+	undo = staff.WithNames(r.Context(), h.Registry.Directory, naming.Namer.ModeratorUndo, undo)
 	return httpjson.Write(w, http.StatusAccepted, undo)
 }
 
@@ -79,7 +79,7 @@ func (h *ModeratorUndo) preview(w http.ResponseWriter, r *http.Request, request 
 	if err != nil {
 		return err
 	}
-	undo = staff.WithNames(r.Context(), h.Registry, naming.Namer.ModeratorUndo, undo)
+	undo = staff.WithNames(r.Context(), h.Registry.Directory, naming.Namer.ModeratorUndo, undo)
 	return httpjson.Write(w, http.StatusOK, undo)
 }
 
@@ -94,7 +94,7 @@ func (h *ModeratorUndo) resolveModerator(ctx context.Context, name string) (boar
 	if err != nil && !unknown {
 		return "", err
 	}
-	if unknown || !h.Registry.HadRole(user) {
+	if unknown || !h.Registry.Roles.HadRole(user) {
 		return "", fmt.Errorf("%w: nobody called %.60q has been a moderator or host. "+
 			"Undo an operator's actions one by one in the log", board.ErrRefused, name)
 	}

@@ -71,7 +71,7 @@ func (h *PlayerReports) addReport(w http.ResponseWriter, r *http.Request, read r
 		return h.RegistryErrors.Problem(err)
 	}
 	report.Reporter = route.CallerOf(r).User
-	err = h.Registry.AddReport(ctx, report)
+	err = h.Registry.Reports.Add(ctx, report)
 	if rate, ok := errors.AsType[*board.ReportRateError](err); ok {
 		tooMany := problem.Rate(time.Duration(rate.WaitMs) * time.Millisecond)
 		tooMany.Detail = rate.Error()

@@ -28,8 +28,9 @@ func (h *Reports) Routes() []route.Route {
 }
 
 func (h *Reports) getReports(w http.ResponseWriter, r *http.Request) error {
-	reports := h.Registry.Reports()
-	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Registry, naming.Namer.Report, reports))
+	reports := h.Registry.Reports.List()
+	named := staff.ListWithNames(r.Context(), h.Registry.Directory, naming.Namer.Report, reports)
+	return httpjson.Write(w, http.StatusOK, named)
 }
 
 // closeReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
@@ -48,9 +49,10 @@ func (h *Reports) closeReport(w http.ResponseWriter, r *http.Request) error {
 	if body.State != board.ReportSettled && body.State != board.ReportDismissed {
 		return problem.New(problem.BadRequest, "state must be settled or dismissed")
 	}
-	report, err := h.Registry.SettleReport(r.Context(), r.PathValue("id"), body.State, author.By)
+	report, err := h.Registry.Reports.Settle(r.Context(), r.PathValue("id"), body.State, author.By)
 	if err != nil {
 		return h.RegistryErrors.Problem(err)
 	}
-	return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), h.Registry, naming.Namer.Report, report))
+	named := staff.WithNames(r.Context(), h.Registry.Directory, naming.Namer.Report, report)
+	return httpjson.Write(w, http.StatusOK, named)
 }

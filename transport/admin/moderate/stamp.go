@@ -91,21 +91,21 @@ func (h *Stamps) postStamp(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(ctx, h.Registry, naming.Namer.Job, job))
+	return httpjson.Write(w, http.StatusAccepted, staff.WithNames(ctx, h.Registry.Directory, naming.Namer.Job, job))
 }
 
 // preview plans a stamp, and draws its result.
 func (h *Stamps) preview(
 	ctx context.Context, stamp *board.Stamp, palette []board.PaletteEntry, author staff.Authorship,
 ) (RollbackPreview, error) {
-	if err := h.Registry.CheckFeature(feature.Stamps); err != nil {
+	if err := h.Registry.Level.CheckFeature(feature.Stamps); err != nil {
 		return RollbackPreview{}, err
 	}
 	plan, err := h.Planner.PlanStamp(ctx, stamp, author.By, author.Why)
 	if err != nil {
 		return RollbackPreview{}, err
 	}
-	plan.Job = staff.WithNames(ctx, h.Registry, naming.Namer.Job, plan.Job)
+	plan.Job = staff.WithNames(ctx, h.Registry.Directory, naming.Namer.Job, plan.Job)
 	png, err := picture.PNG(plan.Picture, plan.Colours, palette)
 	if err != nil {
 		return RollbackPreview{}, err

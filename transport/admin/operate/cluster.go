@@ -49,7 +49,7 @@ func (h *Cluster) getStatus(w http.ResponseWriter, r *http.Request) error {
 
 func (h *Cluster) getCluster(w http.ResponseWriter, r *http.Request) error {
 	report := h.Info.Cluster(r.Context())
-	report.Upgrade = h.Registry.Upgrade()
+	report.Upgrade = h.Registry.Level.Report()
 	return httpjson.Write(w, http.StatusOK, report)
 }
 
@@ -70,7 +70,7 @@ func (h *Cluster) postFinishUpgrade(w http.ResponseWriter, r *http.Request) erro
 	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	report, err := h.Registry.FinishUpgrade(r.Context(), body.By, body.Why)
+	report, err := h.Registry.Level.FinishUpgrade(r.Context(), body.By, body.Why)
 	if err != nil {
 		return h.RegistryErrors.Problem(err)
 	}

@@ -23,7 +23,7 @@ func checkNotSelf(r *http.Request, registry *people.Service, targets ...string) 
 	if caller.Has(route.Operator) {
 		return nil
 	}
-	own, _ := registry.EntryOf(r.Context(), caller.User, "")
+	own, _ := registry.Directory.EntryOf(r.Context(), caller.User, "")
 	own.User = caller.User // also if the entry could not be read
 	if isTargeted(r.Context(), registry, own, targets) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
@@ -40,8 +40,8 @@ func checkNoHost(r *http.Request, registry *people.Service, targets ...string) e
 	if err := checkNotSelf(r, registry, targets...); err != nil {
 		return err
 	}
-	for _, host := range registry.EverHosts() {
-		name := board.Name(staff.NameOf(r.Context(), registry, host.User))
+	for _, host := range registry.Roles.EverHosts() {
+		name := board.Name(staff.NameOf(r.Context(), registry.Directory, host.User))
 		host.SetName(name)
 		if slices.Contains(targets, string(host.User)) || isTargeted(r.Context(), registry, host, targets) {
 			detail := fmt.Sprintf("%s is a host, or has been one. Ask an operator to do this with placed ctl", name)
@@ -54,7 +54,7 @@ func checkNoHost(r *http.Request, registry *people.Service, targets ...string) e
 // isTargeted reports whether one of the targets is the entry's ID, or a name of its user.
 func isTargeted(ctx context.Context, registry *people.Service, entry board.NameEntry, targets []string) bool {
 	return slices.ContainsFunc(targets, func(target string) bool {
-		owner, _ := registry.Owner(ctx, board.Name(target)) // finds former names too
+		owner, _ := registry.Directory.Owner(ctx, board.Name(target)) // finds former names too
 		return target == entry.ID || owner.User == entry.User || names.Same(board.Name(target), entry.FullName())
 	})
 }

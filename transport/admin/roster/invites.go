@@ -51,14 +51,14 @@ func (h *Invites) getInvites(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if r.URL.Query().Get("claims") == "false" {
-		invites := h.Registry.Invites(r.Context())
-		return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, invites))
+		invites := h.Registry.Invites.List(r.Context())
+		return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, invites))
 	}
-	entries, err := h.Registry.Entries(r.Context())
+	entries, err := h.Registry.Directory.Entries(r.Context())
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, entries))
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, entries))
 }
 
 // createInvitesRequest is the body of POST /invites: names, or a count of unnamed invites.
@@ -82,12 +82,12 @@ func (h *Invites) postInvites(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	created, err := h.Registry.CreateInvites(r.Context(), request)
+	created, err := h.Registry.Invites.Create(r.Context(), request)
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("invites made", "count", len(created), "by", request.By, "why", request.Why)
-	return httpjson.Write(w, http.StatusCreated, withLinks(r, h.Registry, h.Auth, created))
+	return httpjson.Write(w, http.StatusCreated, withLinks(r, h.Registry.Directory, h.Auth, created))
 }
 
 // forRegistry validates the body, and converts it.
@@ -151,7 +151,7 @@ func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 
-	revoked, err := h.Registry.Revoke(r.Context(), invites, body.By, body.Why, users...)
+	revoked, err := h.Registry.Links.Revoke(r.Context(), invites, body.By, body.Why, users...)
 	if errors.Is(err, board.ErrEntryUnknown) {
 		return problem.New(problem.NotFound, err.Error())
 	}
@@ -159,7 +159,7 @@ func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("invites revoked", "count", len(revoked), "by", body.By, "why", body.Why)
-	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, revoked))
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, revoked))
 }
 
 // splitTargets finds the targets that name a user who may be signed in without a link. It takes the others for invites.

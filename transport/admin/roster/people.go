@@ -58,7 +58,7 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 			return staff.BadRequestf("search: %v", err)
 		}
 		part = strings.ToLower(string(name))
-		lookalikes, err = h.Registry.Like(r.Context(), name)
+		lookalikes, err = h.Registry.Directory.Like(r.Context(), name)
 		if err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 		}
 		return strings.Contains(strings.ToLower(string(entry.FullName())), part)
 	}
-	found, next, err := h.Registry.Search(r.Context(), matches, page, peoplePerPage)
+	found, next, err := h.Registry.Directory.Search(r.Context(), matches, page, peoplePerPage)
 	if errors.Is(err, board.ErrCursor) {
 		return problem.New(problem.BadRequest, "page is not from this list. Start again from the first page")
 	}
@@ -82,7 +82,8 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 	if page == "" {
 		found = append(lookalikes, found...)
 	}
-	return httpjson.Write(w, http.StatusOK, PeoplePage{People: withLinks(r, h.Registry, h.Auth, found), Next: next})
+	entries := withLinks(r, h.Registry.Directory, h.Auth, found)
+	return httpjson.Write(w, http.StatusOK, PeoplePage{People: entries, Next: next})
 }
 
 // personRequest is the body of the routes that change one person.
@@ -135,7 +136,7 @@ func (h *People) postRename(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.NameTaken, fmt.Sprintf("%q is taken", change.Name))
 	}
 
-	entry, err := h.Registry.Rename(r.Context(), change)
+	entry, err := h.Registry.Names.Rename(r.Context(), change)
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
@@ -154,7 +155,7 @@ func (h *People) postErase(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	entry, err := h.Registry.Erase(r.Context(), change)
+	entry, err := h.Registry.Erasures.Erase(r.Context(), change)
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
@@ -176,14 +177,14 @@ func (h *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
 		if err := h.Registry.Refresh(r.Context()); err != nil {
 			return err
 		}
-		if !h.Registry.LockedOut(change.User) {
+		if !h.Registry.Directory.LockedOut(change.User) {
 			return problem.New(problem.Refused, "this board has no links, and that player is not signed out")
 		}
 	}
-	entry, err := h.Registry.ReplaceLink(r.Context(), change)
+	entry, err := h.Registry.Links.Replace(r.Context(), change)
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("link replaced", "user", change.User, "by", change.By, "why", change.Why)
-	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry, h.Auth, entry))
+	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry.Directory, h.Auth, entry))
 }

@@ -32,8 +32,8 @@ func (h *Roles) Routes() []route.Route {
 
 // getModerators answers GET /moderators.
 func (h *Roles) getModerators(w http.ResponseWriter, r *http.Request) error {
-	entries := h.Registry.Moderators(r.Context())
-	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry, h.Auth, entries))
+	entries := h.Registry.Roles.Moderators(r.Context())
+	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, entries))
 }
 
 // postModerator answers POST /moderators with the entry of the name. Other nodes follow within a second.
@@ -56,18 +56,18 @@ func (h *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
 	}
 	request.By = author.By
 
-	entry, err := h.Registry.SetRole(r.Context(), request)
+	entry, err := h.Registry.Roles.Set(r.Context(), request)
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
-	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry, h.Auth, entry))
+	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry.Directory, h.Auth, entry))
 }
 
 // nameForRole applies the rules for new names to a name that has no entry yet.
 // It leaves any other name as it is, because that may be older than the rules.
 func (h *Roles) nameForRole(ctx context.Context, typed board.UserID) (board.UserID, error) {
-	owner, _ := h.Registry.Owner(ctx, board.Name(typed))
+	owner, _ := h.Registry.Directory.Owner(ctx, board.Name(typed))
 	if owner.ID != "" {
 		return typed, nil
 	}

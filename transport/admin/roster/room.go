@@ -60,7 +60,7 @@ func (h *Room) postRoom(w http.ResponseWriter, r *http.Request) error {
 	if !h.Auth.Mode().HasNewcomers() {
 		return problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
 	}
-	if err := h.Registry.SetRoom(r.Context(), *body.On, body.By, body.Why); err != nil {
+	if err := h.Registry.Room.Set(r.Context(), *body.On, body.By, body.Why); err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("room code changed", "on", *body.On, "by", body.By, "why", body.Why)

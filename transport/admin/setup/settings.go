@@ -43,7 +43,7 @@ func (h *Settings) Routes() []route.Route {
 }
 
 func (h *Settings) getSettings(w http.ResponseWriter, r *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, newestSettings(r.Context(), h.Board, h.Registry))
+	return httpjson.Write(w, http.StatusOK, newestSettings(r.Context(), h.Board, h.Registry.Directory))
 }
 
 func (h *Settings) getHistory(w http.ResponseWriter, r *http.Request) error {
@@ -51,7 +51,7 @@ func (h *Settings) getHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	history = staff.ListWithNames(r.Context(), h.Registry, naming.Namer.Settings, history)
+	history = staff.ListWithNames(r.Context(), h.Registry.Directory, naming.Namer.Settings, history)
 	return httpjson.Write(w, http.StatusOK, history)
 }
 
@@ -72,7 +72,7 @@ func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if current.Version != *change.Base {
-		return conflict(ctx, h.Board, h.Registry)
+		return conflict(ctx, h.Board, h.Registry.Directory)
 	}
 
 	next, err := change.apply(&current.Settings, time.Now().UnixMilli())
@@ -99,14 +99,14 @@ func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return h.explainNotStored(ctx, &next, err)
 	}
-	return httpjson.Write(w, http.StatusOK, staff.WithNames(ctx, h.Registry, naming.Namer.Settings, record))
+	return httpjson.Write(w, http.StatusOK, staff.WithNames(ctx, h.Registry.Directory, naming.Namer.Settings, record))
 }
 
 // explainNotStored returns the problem for an error of storing next.
 // Somebody else may have changed the settings since next was validated.
 func (h *Settings) explainNotStored(ctx context.Context, next *board.Settings, err error) error {
 	if errors.Is(err, board.ErrConflict) {
-		return conflict(ctx, h.Board, h.Registry)
+		return conflict(ctx, h.Board, h.Registry.Directory)
 	}
 	newest := h.Board.Settings()
 	if faults := newest.ValidateChange(next); faults != nil {

@@ -13,12 +13,12 @@ import (
 // Planned changes count too, because nothing can refuse them when they are due.
 func (h *Settings) useFeatures(ctx context.Context, current, next *board.Settings) error {
 	if next.SavesTurns() || slices.ContainsFunc(next.Plan, savesTurns) {
-		if err := h.Registry.UseFeature(ctx, feature.SavedTurns); err != nil {
+		if err := h.Registry.Level.UseFeature(ctx, feature.SavedTurns); err != nil {
 			return err
 		}
 	}
 	if next.Private || slices.ContainsFunc(next.Plan, makesPrivate) {
-		if err := h.Registry.UseFeature(ctx, feature.PrivateBoards); err != nil {
+		if err := h.Registry.Level.UseFeature(ctx, feature.PrivateBoards); err != nil {
 			return err
 		}
 	}
@@ -28,7 +28,7 @@ func (h *Settings) useFeatures(ctx context.Context, current, next *board.Setting
 		}
 	}
 	if next.OpenArea.Valid() || slices.ContainsFunc(next.Plan, setsOpenArea) {
-		return h.Registry.UseFeature(ctx, feature.OpenAreas)
+		return h.Registry.Level.UseFeature(ctx, feature.OpenAreas)
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (h *Settings) useCaptcha(ctx context.Context) error {
 		return problem.New(problem.Refused,
 			"the captcha needs keys: the operator starts placed with --captcha-site-key and --captcha-secret-file")
 	}
-	return h.Registry.UseFeature(ctx, feature.Captchas)
+	return h.Registry.Level.UseFeature(ctx, feature.Captchas)
 }
 
 func savesTurns(c board.PlannedChange) bool {

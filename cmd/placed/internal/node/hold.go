@@ -28,7 +28,7 @@ func (n *Node) storeHold(ctx context.Context) error {
 
 // logHold says whether the board is held, and why --hold-level has no effect.
 func (n *Node) logHold(context.Context) error {
-	upgrade, asked := n.services.People.Upgrade(), n.config.HoldLevel
+	upgrade, asked := n.services.People.Level.Report(), n.config.HoldLevel
 	switch {
 	case upgrade.HeldFor != "":
 		n.log.Info("the board is held for an earlier release, so newer features wait. "+

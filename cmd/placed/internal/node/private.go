@@ -67,7 +67,7 @@ func (n *Node) storePrivate(ctx context.Context, current board.Settings) error {
 	next := current
 	next.Private = *n.config.Private
 	if next.Private {
-		if err := n.services.People.UseFeature(ctx, feature.PrivateBoards); err != nil {
+		if err := n.services.People.Level.UseFeature(ctx, feature.PrivateBoards); err != nil {
 			return err
 		}
 	}

@@ -23,7 +23,7 @@ func (n *Node) saveTurnsOnNewBoard(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveTurnsTimeout)
 	defer cancel()
-	err := n.services.People.UseFeature(ctx, feature.SavedTurns)
+	err := n.services.People.Level.UseFeature(ctx, feature.SavedTurns)
 	if err == nil {
 		next := first.Settings
 		next.SavedTurns = n.config.SavedTurns

@@ -33,7 +33,7 @@ func (n *Node) openServices(ctx context.Context) (err error) {
 		return err
 	}
 	n.onClose(n.services.Close)
-	n.member.SetBoardLevel(func() int { return n.services.People.Upgrade().Level })
+	n.member.SetBoardLevel(func() int { return n.services.People.Level.Report().Level })
 	return nil
 }
 

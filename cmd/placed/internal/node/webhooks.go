@@ -27,7 +27,7 @@ func (n *Node) startWebhooks(ctx context.Context) error {
 	n.webhooks = webhook.New(n.config.Webhooks, n.metrics)
 	sender, err := n.webhooks.Worker(webhook.Deps{
 		PageURL: n.PageURL(), Node: name, Dir: n.config.DataDir,
-		Settings: n.system.Reader.Settings, Reports: names.Reports, NamesOf: names.NamesOf,
+		Settings: n.system.Reader.Settings, Reports: names.Reports.List, NamesOf: names.Directory.NamesOf,
 		Cluster: operator.Cluster, Status: operator.Status,
 		SettingsFrom: func(ctx context.Context, version uint64) ([]board.SettingsRecord, error) {
 			return store.ReadSettings(ctx, n.store, version)

@@ -54,7 +54,9 @@ func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
 }
 
 func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
-	c.NameOf, c.Corrections = l.people.NameOf, l.people
+	if l.people != nil {
+		c.NameOf, c.Corrections = l.people.Directory.NameOf, l.people.Corrections
+	}
 	return archive.Export(ctx, l.store, w, c)
 }
 
@@ -67,7 +69,10 @@ func (l *localSource) times(ctx context.Context) (firstMs, lastMs int64, err err
 }
 
 func (l *localSource) dots(ctx context.Context, r board.Rect, toMs int64, public bool) iter.Seq2[archive.Dot, error] {
-	c := archive.ExportConfig{Span: history.Span{Rect: r, ToMs: toMs}, Public: public, Corrections: l.people}
+	c := archive.ExportConfig{Span: history.Span{Rect: r, ToMs: toMs}, Public: public}
+	if l.people != nil {
+		c.Corrections = l.people.Corrections
+	}
 	return archive.Dots(ctx, l.store, c)
 }
 

@@ -39,7 +39,8 @@ const memoryWait = 30 * time.Second
 func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(query.Format), Span: history.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
-		Scale: max(query.Scale, 1), Public: query.Public, NameOf: e.names.NameOf, Corrections: e.names,
+		Scale: max(query.Scale, 1), Public: query.Public,
+		NameOf: e.names.Directory.NameOf, Corrections: e.names.Corrections,
 	}
 	records, err := store.ReadSettings(ctx, e.store, 1)
 	if err != nil {

@@ -12,10 +12,10 @@ import (
 
 // CheckOutranks refuses to act on a user whose role is at least as high as the caller's.
 func CheckOutranks(r *http.Request, registry *people.Service, user board.UserID) error {
-	role := registry.RoleOf(user)
+	role := registry.Roles.Of(user)
 	if route.RoleOf(role) < route.CallerOf(r).Role {
 		return nil
 	}
-	name := NameOf(r.Context(), registry, user)
+	name := NameOf(r.Context(), registry.Directory, user)
 	return problem.New(problem.Forbidden, fmt.Sprintf("%s is a %s. A host has to remove that role first", name, role))
 }

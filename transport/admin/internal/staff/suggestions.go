@@ -48,7 +48,7 @@ func (f *UserFinder) scanUsers(ctx context.Context, name board.Name, similar *si
 		if isShortName && strings.HasPrefix(string(id), prefix) && !slices.Contains(anonymous, id) {
 			anonymous = append(anonymous, id)
 		}
-		if !f.Registry.IsErasedName(user, id) {
+		if !f.Registry.Directory.IsErasedName(user, id) {
 			similar.offer(id)
 		}
 		return len(anonymous) >= suggestionsMax
@@ -67,11 +67,11 @@ func (f *UserFinder) scanRegistry(ctx context.Context, name board.Name, similar 
 		}
 		return false // so the search reads all entries
 	}
-	lookalikes, _ := f.Registry.Like(ctx, name) // first, because the search may time out
+	lookalikes, _ := f.Registry.Directory.Like(ctx, name) // first, because the search may time out
 	for i := range lookalikes {
 		visit(&lookalikes[i])
 	}
-	_, _, _ = f.Registry.Search(ctx, visit, "", 1)
+	_, _, _ = f.Registry.Directory.Search(ctx, visit, "", 1)
 }
 
 // suggest returns the refusal of an unknown name, with the current names of the candidates.
@@ -81,7 +81,7 @@ func (f *UserFinder) suggest(ctx context.Context, name board.Name, candidates []
 	}
 	var quoted []string
 	for _, candidate := range candidates {
-		current := NameOf(ctx, f.Registry, candidate.Short()) // an ID may be a former name
+		current := NameOf(ctx, f.Registry.Directory, candidate.Short()) // an ID may be a former name
 		quoted = append(quoted, fmt.Sprintf("%q", current))
 	}
 	slices.Sort(quoted)

@@ -74,13 +74,14 @@ func (f *UserFinder) lookUpTyped(ctx context.Context, text string) (Match, error
 // LookUp finds the user for exactly this name.
 func (f *UserFinder) LookUp(ctx context.Context, name board.Name) (Match, error) {
 	nobody := Match{Name: name}
-	owner, err := f.Registry.Owner(ctx, name) // a user without an entry in the registry has only the field User
-	if f.Registry.IsErasedName(owner.User, name) {
+	// A user without an entry in the registry has only the field User.
+	owner, err := f.Registry.Directory.Owner(ctx, name)
+	if f.Registry.Directory.IsErasedName(owner.User, name) {
 		return nobody, nil
 	}
 	hasEntry := owner.ID != ""
 	hasOtherName := owner.User != "" && owner.FullName() != name
-	if hasEntry || hasOtherName || f.Registry.HasReported(owner.User) {
+	if hasEntry || hasOtherName || f.Registry.Reports.HasReported(owner.User) {
 		return Match{Name: name, User: owner.User, Known: true}, nil
 	}
 	if owner.User != "" {
@@ -97,7 +98,7 @@ func (f *UserFinder) LookUp(ctx context.Context, name board.Name) (Match, error)
 // ResolvePainter is Resolve for a text from a list of painters. It also accepts the ID of somebody who was erased a
 // short while ago. Otherwise the erasure of one troll would make a whole rollback fail.
 func (f *UserFinder) ResolvePainter(ctx context.Context, text string) (board.UserID, error) {
-	if id := board.UserID(text); f.Registry.RecentlyErased(id) {
+	if id := board.UserID(text); f.Registry.Erasures.RecentlyErased(id) {
 		return id, nil
 	}
 	return f.Resolve(ctx, text)
@@ -134,7 +135,7 @@ func (f *UserFinder) ResolveExactPainters(ctx context.Context, texts []string) (
 }
 
 func (f *UserFinder) resolveExactPainter(ctx context.Context, text string) (board.UserID, error) {
-	if id := board.UserID(text); f.Registry.RecentlyErased(id) {
+	if id := board.UserID(text); f.Registry.Erasures.RecentlyErased(id) {
 		return id, nil
 	}
 	name, err := parseName(text)

@@ -1,0 +1,95 @@
+package registry
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/internal/event"
+)
+
+// InvitesMax is how many valid invites a board may have. More are refused with board.ErrRegistryFull.
+const InvitesMax = 100_000
+
+// DecideInvites creates invites, if there is room for all of them and their names are free.
+func (reg *Registry) DecideInvites(invites event.Created, nowMs int64) (*event.Event, error) {
+	if err := reg.checkCapacity(len(invites.Entries), nowMs); err != nil {
+		return nil, err
+	}
+	requested := names.NewIndex()
+	for _, invite := range invites.Entries {
+		name := invite.Owner.Name
+		if name == "" {
+			continue
+		}
+		if alike := requested.Like(name); len(alike) > 0 {
+			return nil, TakenByError(name, alike[0])
+		}
+		requested.Add(name)
+		isReassigned := func(holder board.UserID, reserved board.Name) bool {
+			getsFirstEntry := holder == invite.Owner.User && reg.byUser[holder] == nil
+			return getsFirstEntry || reg.CanReassign(Person{User: holder}, reserved, nowMs)
+		}
+		if err := reg.Names.checkFreeExcept(name, isReassigned); err != nil {
+			return nil, err
+		}
+	}
+	return event.New(nowMs, invites), nil
+}
+
+// checkCapacity returns an error unless count more invites fit.
+func (reg *Registry) checkCapacity(count int, nowMs int64) error {
+	if len(reg.list)+count <= InvitesMax {
+		return nil
+	}
+	valid := 0
+	for _, entry := range reg.list {
+		ended := entry.RevokedMs != 0 || entry.Expired(nowMs) || reg.Names.IsErased(entry.User)
+		if IsInvite(entry) && !ended {
+			valid++
+		}
+	}
+	if valid+count > InvitesMax {
+		return fmt.Errorf("%w: the board has %d of at most %d. Revoke those that nobody needs",
+			board.ErrRegistryFull, valid, InvitesMax)
+	}
+	return nil
+}
+
+// CanReassign reports whether a host may give out a person's current name again.
+// That needs their entry to have expired, or to be from another sign-in mode.
+func (reg *Registry) CanReassign(p Person, name board.Name, nowMs int64) bool {
+	entry := reg.EntryOf(p)
+	if entry == nil || reg.Names.IsErased(p.User) {
+		return false
+	}
+	expired := entry.Expired(nowMs) || !reg.validInMode(entry)
+	return expired && names.Alike(reg.NameOf(p), name)
+}
+
+// DecideLinkUse records the first use of an invite's link. An invite without a name gets the guest's name.
+// guest.User is the ID that the guest has had so far, if any.
+func (reg *Registry) DecideLinkUse(id string, guest event.Owner, nowMs int64) (*event.Event, error) {
+	entry := reg.byID[id]
+	if err := reg.Check(entry, nowMs); err != nil {
+		return nil, err
+	}
+	switch {
+	case entry.UsedMs != 0:
+		return nil, nil
+	case entry.User != "":
+		owner := event.Owner{Name: board.Name(entry.User)} // 0.1.0 and 0.2.0 need a name in the event
+		return event.New(nowMs, event.LinkUsed{ID: id, Owner: owner}), nil
+	case guest.Name == "":
+		return nil, board.ErrNameNeeded
+	}
+	if err := reg.Names.CheckFree(guest.Name); err != nil {
+		return nil, err
+	}
+	// A board without rows may have nodes of 0.2.0, which always make the name the ID.
+	keepsID := reg.hasRows && !reg.HasEntryOrErased(guest.User)
+	if !keepsID {
+		guest.User = ""
+	}
+	return event.New(nowMs, event.LinkUsed{ID: id, Owner: guest}), nil
+}

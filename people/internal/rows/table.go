@@ -1,0 +1,208 @@
+package rows
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	// CachedDefault is how many rows a Table keeps in memory by default. It evicts the least recently used.
+	CachedDefault = 1 << 17
+	// missingFor is how long a node remembers that a row does not exist.
+	// So a newly chosen name can take that long to show on other nodes.
+	missingFor = 5 * time.Second
+)
+
+// Table reads and writes the rows of one board. It is safe for concurrent use.
+//
+// The methods named Get try the cache first, and those named Load always read the store.
+// Both return nil for a row that does not exist.
+type Table struct {
+	store store.Store
+	cache *lru.Cache // by key: the row's []byte, or the time.Time until which it counts as missing
+}
+
+// NewTable returns a table that keeps a number of rows in memory; 0 means CachedDefault.
+func NewTable(st store.Store, cached int) *Table {
+	cache, err := lru.New(cmp.Or(cached, CachedDefault))
+	if err != nil {
+		panic(err) // only a size below 1 fails
+	}
+	return &Table{store: st, cache: cache}
+}
+
+// GetClaim returns a user's row.
+func (t *Table) GetClaim(ctx context.Context, user board.UserID) (*Claim, error) {
+	return decodeResult[Claim](t.Get(ctx, UserKey(user)))
+}
+
+// LoadClaim returns a user's row.
+func (t *Table) LoadClaim(ctx context.Context, user board.UserID) (*Claim, error) {
+	return decodeResult[Claim](t.Load(ctx, UserKey(user)))
+}
+
+// GetHolder returns the row of a name, a link or an account.
+func (t *Table) GetHolder(ctx context.Context, key store.ClaimKey) (*Holder, error) {
+	return decodeResult[Holder](t.Get(ctx, key))
+}
+
+// LoadHolder returns the row of a name, a link or an account.
+func (t *Table) LoadHolder(ctx context.Context, key store.ClaimKey) (*Holder, error) {
+	return decodeResult[Holder](t.Load(ctx, key))
+}
+
+// InsertHolder writes a row unless it exists. It returns what the row holds afterwards.
+func (t *Table) InsertHolder(ctx context.Context, key store.ClaimKey, holder Holder) (*Holder, error) {
+	return decodeResult[Holder](t.update(ctx, key, store.Insert(Encode(holder))))
+}
+
+// InsertClaim writes a user's row and the row of its link, unless the user has a row.
+// It returns what the user's row holds afterwards.
+func (t *Table) InsertClaim(ctx context.Context, user board.UserID, claim Claim) (*Claim, error) {
+	link, _ := LinkKey(claim.Link)
+	linkRow := store.Row{Key: link.Key, Value: Encode(Holder{User: user})}
+	return decodeResult[Claim](t.update(ctx, UserKey(user), store.Insert(Encode(claim)), linkRow))
+}
+
+// ChangeClaim changes a user's row. A user without one gets a row that no claim can replace.
+func (t *Table) ChangeClaim(ctx context.Context, user board.UserID, change func(*Claim)) error {
+	_, err := t.update(ctx, UserKey(user), func(current []byte) []byte {
+		before, _ := Decode[Claim](current) // a corrupt row is replaced
+		var after Claim
+		if before != nil {
+			after = *before
+		}
+		change(&after)
+		if before != nil && *before == after {
+			return nil
+		}
+		return Encode(after)
+	})
+	return err
+}
+
+// EraseHolder marks a name's row as erased, if it is the user's. The row then no longer says whose it was.
+func (t *Table) EraseHolder(ctx context.Context, key store.ClaimKey, user board.UserID) error {
+	if _, err := t.Load(ctx, key); err != nil { // the cache may remember the row as missing
+		return err
+	}
+	_, err := t.update(ctx, key, func(current []byte) []byte {
+		holder, _ := Decode[Holder](current)
+		if holder == nil || holder.User != user {
+			return nil
+		}
+		return Encode(Holder{Erased: true})
+	})
+	return err
+}
+
+// Evict removes a row from the cache.
+func (t *Table) Evict(key store.ClaimKey) { t.cache.Remove(key) }
+
+// NoteMissing tells the cache that a row does not exist, unless the cache knows the row.
+func (t *Table) NoteMissing(key store.ClaimKey) {
+	t.cache.ContainsOrAdd(key, time.Now().Add(missingFor))
+}
+
+// Get returns the value of any row.
+func (t *Table) Get(ctx context.Context, key store.ClaimKey) ([]byte, error) {
+	cached, _ := t.cache.Get(key)
+	if value, exists := cached.([]byte); exists {
+		return value, nil
+	}
+	if until, missing := cached.(time.Time); missing && time.Now().Before(until) {
+		return nil, nil
+	}
+	if !strings.HasPrefix(key.Key, store.NamePrefix) {
+		return t.Load(ctx, key)
+	}
+	// This cheaper read may miss a write that is under way. That is safe, because the insert decides who gets a name.
+	value, err := key.ReadConfirmed(ctx, t.store)
+	if err != nil {
+		return nil, fmt.Errorf("people: read: %w", err)
+	}
+	t.remember(key, value)
+	return value, nil
+}
+
+// Load returns the value of any row.
+func (t *Table) Load(ctx context.Context, key store.ClaimKey) ([]byte, error) {
+	value, err := key.Read(ctx, t.store)
+	if err != nil {
+		return nil, fmt.Errorf("people: read: %w", err)
+	}
+	t.remember(key, value)
+	return value, nil
+}
+
+// remember caches the result of a read.
+func (t *Table) remember(key store.ClaimKey, value []byte) {
+	if value != nil {
+		t.cache.Add(key, value)
+		return
+	}
+	cached, _ := t.cache.Peek(key)
+	if _, insertedMeanwhile := cached.([]byte); !insertedMeanwhile {
+		t.cache.Add(key, time.Now().Add(missingFor))
+	}
+}
+
+// update changes a row, writes the other rows in the same commit, and returns the row's value afterwards.
+//
+// After an unknown outcome, it reads the row again and starts over. So change must return nil for its own result.
+// An error wraps board.ErrUnknown if the row may have changed.
+func (t *Table) update(
+	ctx context.Context, key store.ClaimKey, change store.RowChange, others ...store.Row,
+) ([]byte, error) {
+	maybeApplied := false
+	fail := func(err error) ([]byte, error) {
+		if maybeApplied {
+			return nil, fmt.Errorf("people: %w: %w", board.ErrUnknown, err)
+		}
+		return nil, fmt.Errorf("people: write: %w", err)
+	}
+	current, err := t.Get(ctx, key) // if the cache is outdated, the first commit fails
+	if err != nil {
+		return fail(err)
+	}
+	var backoff journal.Backoff
+	for {
+		value, err := key.Update(ctx, t.store, current, change, others...)
+		if err == nil {
+			if !bytes.Equal(value, current) {
+				t.cache.Add(key, value)
+			}
+			return value, nil
+		}
+		if !errors.Is(err, store.ErrUnknown) {
+			return fail(err)
+		}
+		maybeApplied = true
+		if err := backoff.Sleep(ctx); err != nil {
+			return fail(err)
+		}
+		current, err = t.Load(ctx, key)
+		if err != nil {
+			return fail(err)
+		}
+	}
+}
+
+// decodeResult takes both results of a read or a write, and decodes the value unless that has failed.
+func decodeResult[R Record](value []byte, err error) (*R, error) {
+	if err != nil {
+		return nil, err
+	}
+	return Decode[R](value)
+}
