@@ -18,10 +18,12 @@ import (
 )
 
 const (
-	// rowsPerPartition gives 4,096 rows in the 256 partitions of claims. Together they hold at most 2 MiB.
+	// The store has 256 partitions for claims, which are rows with conditional writes.
+	// rowsPerPartition thus gives 4,096 rows. Together they hold at most 2 MiB.
 	rowsPerPartition = 16
-	// usesPerRow is how many uses a row holds. One more evicts the oldest, which only the provider then rejects.
-	// So a token stays for 131,072 newcomers on average, and it is valid for only five minutes.
+	// usesPerRow is how many uses a row holds. One more evicts the oldest.
+	// From then on, only the provider rejects the evicted token.
+	// On average that takes 131,072 later newcomers, while a token is valid for only five minutes.
 	// Keep a row below 682 bytes: a restore writes 48 rows in one commit, also in older releases.
 	usesPerRow = 32
 	// attemptsMax is how often MarkUsed tries a write whose outcome is unknown. Then it returns the error.
@@ -71,7 +73,7 @@ func (u *UsedTokens) add(ctx context.Context, row store.ClaimKey, ownUse []byte)
 	hash := ownUse[:hashBytes]
 	addIfUnused := func(uses []byte) []byte {
 		if findUse(uses, hash) != nil {
-			return nil
+			return nil // leaves the row as it is
 		}
 		newestFirst := slices.Concat(ownUse, uses)
 		return newestFirst[:min(len(newestFirst), usesPerRow*useBytes)]

@@ -43,7 +43,7 @@ func newClaims(cfg Config, deps Deps, signer *Signer, registryErrors *RegistryEr
 	}
 }
 
-// submit records who as the owner of their name. The caller puts only the proofs into claim.
+// submit records who as the owner of their name. claim needs to hold only the proofs; submit fills in the rest.
 // If the name has an owner, the registry checks the proofs against that entry.
 func (c *claims) submit(ctx context.Context, who Identity, claim board.Claim) (Identity, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.queryTimeout)
@@ -68,6 +68,7 @@ func (c *claims) proofs(r *http.Request, current Identity, user board.UserID, pa
 	if c.isProgram(r) {
 		claim.Address = c.hashAddress(r)
 	}
+	// An anonymous visitor's proof is the entry's ID, which derives from the user ID in their token.
 	switch {
 	case current.Anonymous:
 		claim.ID = c.signer.claimID(current.User)

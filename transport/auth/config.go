@@ -46,7 +46,7 @@ type Config struct {
 	JWTCookie      string        // the name of the identity provider's own cookie, in mode JWT; optional
 	SecureCookies  bool          // marks cookies as Secure even if a request does not use TLS
 	BasePath       string        // precedes all paths of the board, such as "/place"
-	PublicURL      string        // the page's address, if the operator has given one
+	PublicURL      string        // the page's address, if the operator has given one; otherwise ""
 	AllowedOrigins []string      // other sites whose pages may call the API
 	EmbedOrigins   []string      // other sites that may show the page in a frame
 	QueryTimeout   time.Duration // bounds each call of the store
@@ -85,10 +85,10 @@ type Deps struct {
 	Board     Board
 	Registry  *people.Service
 	Networks  *networks.Service
-	Captchas  captcha.UsedTokens
-	PublicURL func() string                    // the page's address, without a slash at the end
+	Captchas  captcha.UsedTokens               // records which solved captchas are used up
+	PublicURL func() string                    // the page's address for links, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts
-	Tokens    jwt.Verifier                     // only in mode JWT
+	Tokens    jwt.Verifier                     // checks the identity provider's tokens; only in mode JWT
 	Clients   *limit.Clients
 	Log       *slog.Logger
 	Metrics   *counters.Set

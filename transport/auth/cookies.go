@@ -16,9 +16,9 @@ const (
 	CookieName = "placed_session"
 	// HintCookie is the prefix of the hint: a cookie that tells the page that there is a session cookie, which
 	// scripts cannot read. It holds no secret.
-	// The page looks only for the prefix, so the hint of another board costs it one request.
+	// The page looks only for the prefix. If it finds the hint of another board, it makes one needless request.
 	HintCookie = "placed.player"
-	// cookie2017 is the session cookie of the 2017 API.
+	// cookie2017 is the session cookie of Reddit's API of 2017, which the board offers to old bots.
 	cookie2017 = "reddit_session"
 )
 

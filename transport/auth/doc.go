@@ -9,6 +9,12 @@
 //     owner in. An invite is such a link, too.
 //   - To claim a name is to get an entry for it. Unless the setting keep_names is on, people only use a name.
 //     That name is then their user ID, and anybody else may use it too.
+//   - A name-only token has a name, but does not show that its holder ever had a right to it. It grants no role.
+//     Identity.nameOnly says where such tokens come from. Somebody who only uses a name gets an ordinary token.
+//   - A long name does not fit into a user ID. Its short form is the beginning that does.
+//   - A known user is an ID that the board has seen before, with or without an entry.
+//   - A program is a client that is not a browser, such as a bot.
+//   - Older nodes run an earlier release during a rolling upgrade.
 //   - An anonymous visitor has a token with a generated ID, and no name yet.
 //   - A newcomer is somebody who asks for a new identity.
 //   - The sign-in quota limits how many identities one network gets in an hour.

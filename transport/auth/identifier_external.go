@@ -15,71 +15,71 @@ import (
 // The registry holds only their roles, and whom the staff has signed out.
 
 // byJWT verifies a JWT of the identity provider and returns its user.
-func (id *Identifier) byJWT(r *http.Request, token string, by Source) (Identity, error) {
-	person, err := id.jwts.Verify(token, time.Now())
+func (i *Identifier) byJWT(r *http.Request, token string, by Source) (Identity, error) {
+	person, err := i.jwts.Verify(token, time.Now())
 	if refusal, ok := errors.AsType[*jwt.Refusal](err); ok {
-		return Identity{By: by}, id.refuseToken(string(refusal.Reason), refusal.Detail)
+		return Identity{By: by}, i.refuseToken(string(refusal.Reason), refusal.Detail)
 	}
 	if err != nil {
-		return Identity{By: by}, id.refuseToken(string(jwt.ReasonMalformed), "the token is not valid")
+		return Identity{By: by}, i.refuseToken(string(jwt.ReasonMalformed), "the token is not valid")
 	}
-	who, err := id.lookUpExternal(r, Identity{By: by, Expires: person.Expires}, person.Name)
+	who, err := i.lookUpExternal(r, Identity{By: by, Expires: person.Expires}, person.Name)
 	switch {
 	case isBadName(err):
-		return who, id.refuseToken(string(jwt.ReasonUser), problem.From(err).Title)
+		return who, i.refuseToken(string(jwt.ReasonUser), problem.From(err).Title)
 	case errors.Is(err, errLockedOut):
-		return Identity{By: by}, id.refuseToken(tokenRevoked, err.Error())
+		return Identity{By: by}, i.refuseToken(tokenRevoked, err.Error())
 	}
 	return who, err
 }
 
 // byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board
 // cannot delete it, and the page must still work for people who only watch.
-func (id *Identifier) byJWTCookie(r *http.Request) (Identity, bool) {
-	if id.jwtCookie == "" {
+func (i *Identifier) byJWTCookie(r *http.Request) (Identity, bool) {
+	if i.jwtCookie == "" {
 		return Identity{}, false
 	}
-	cookie, err := r.Cookie(id.jwtCookie)
+	cookie, err := r.Cookie(i.jwtCookie)
 	if err != nil {
 		return Identity{}, false
 	}
-	who, err := id.byJWT(r, cookie.Value, ByCookie)
+	who, err := i.byJWT(r, cookie.Value, ByCookie)
 	return who, err == nil
 }
 
 // byBearerJWT returns who POST /api/v1/session signs in. That route exchanges the provider's token for a cookie,
 // because browsers cannot set headers on a websocket. The cookie expires with the token.
-func (id *Identifier) byBearerJWT(_ http.ResponseWriter, r *http.Request) (Identity, error) {
+func (i *Identifier) byBearerJWT(_ http.ResponseWriter, r *http.Request) (Identity, error) {
 	token, ok := CutBearer(r.Header.Get("Authorization"))
 	if !ok {
 		return Identity{}, problem.New(problem.Token, "send the provider's token as Authorization: Bearer")
 	}
-	return id.byJWT(r, token, ByBearer)
+	return i.byJWT(r, token, ByBearer)
 }
 
 // byProxyHeader returns the user whom a trusted proxy names. It refuses the header from anybody else, and does not
 // just ignore it: either somebody forges it, or a proxy is missing in --trusted-proxies.
-func (id *Identifier) byProxyHeader(r *http.Request) (Identity, error) {
-	values := r.Header.Values(id.authHeader)
+func (i *Identifier) byProxyHeader(r *http.Request) (Identity, error) {
+	values := r.Header.Values(i.authHeader)
 	switch {
 	case len(values) == 0:
 		return Identity{}, nil
-	case !id.clients.Of(r).Proxied():
-		return Identity{}, id.refuseHeader("is accepted only from --trusted-proxies")
+	case !i.clients.Of(r).Proxied():
+		return Identity{}, i.refuseHeader("is accepted only from --trusted-proxies")
 	case len(values) > 1:
-		return Identity{}, id.refuseHeader("came more than once: the proxy must remove it from clients' requests")
+		return Identity{}, i.refuseHeader("came more than once: the proxy must remove it from clients' requests")
 	case values[0] == "":
 		return Identity{}, nil
 	}
 
-	who, err := id.lookUpExternal(r, Identity{By: ByProxy}, values[0])
+	who, err := i.lookUpExternal(r, Identity{By: ByProxy}, values[0])
 	switch {
 	case errors.Is(err, errLockedOut): // they cannot leave the header out, so they count as not signed in
-		id.metrics.badTokens[tokenRevoked].Inc()
+		i.metrics.badTokens[tokenRevoked].Inc()
 		return Identity{}, nil
 	case isBadName(err):
-		id.metrics.badTokens[string(jwt.ReasonUser)].Inc()
-		detail := "the header " + id.authHeader + " has an invalid name"
+		i.metrics.badTokens[string(jwt.ReasonUser)].Inc()
+		detail := "the header " + i.authHeader + " has an invalid name"
 		if why := problem.From(err).Detail; why != "" {
 			detail += ": " + why
 		}
@@ -89,15 +89,15 @@ func (id *Identifier) byProxyHeader(r *http.Request) (Identity, error) {
 }
 
 // refuseHeader counts a proxy's header that cannot be trusted, and returns its problem.
-func (id *Identifier) refuseHeader(why string) error {
-	id.metrics.badTokens[tokenUntrusted].Inc()
-	return problem.New(problem.Proxy, "the header "+id.authHeader+" "+why)
+func (i *Identifier) refuseHeader(why string) error {
+	i.metrics.badTokens[tokenUntrusted].Inc()
+	return problem.New(problem.Proxy, "the header "+i.authHeader+" "+why)
 }
 
 // lookUpExternal adds the user to an identity, with their current name and role.
 // given is the name exactly as the JWT or the proxy has it.
-func (id *Identifier) lookUpExternal(r *http.Request, who Identity, given string) (Identity, error) {
-	name, err := id.nameRules.resolve(r.Context(), given)
+func (i *Identifier) lookUpExternal(r *http.Request, who Identity, given string) (Identity, error) {
+	name, err := i.nameRules.resolve(r.Context(), given)
 	if err != nil {
 		return who, err
 	}
@@ -106,17 +106,18 @@ func (id *Identifier) lookUpExternal(r *http.Request, who Identity, given string
 	if err != nil {
 		return who, nameProblem(err)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), id.queryTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), i.queryTimeout)
 	defer cancel()
-	user, err := id.registry.Directory.UserOfProvider(ctx, nameAsID)
+	user, err := i.registry.Directory.UserOfProvider(ctx, nameAsID)
 	if err != nil {
 		return who, problem.Store(err)
 	}
 	who.User = user
 	// Another spelling of the name may belong to another account at the provider.
-	// Its identity stays nameOnly, so neither this request nor a cookie made from it gets the name's role.
+	// It gets no time of arrival, which makes it name-only.
+	// So neither this request nor a cookie made from it gets the name's role.
 	if given == string(name) {
 		who.sinceMs = time.Now().UnixMilli()
 	}
-	return id.lookUp(r, who)
+	return i.lookUp(r, who)
 }

@@ -20,48 +20,48 @@ var (
 )
 
 // lookUp returns the identity in a token with its current name and role, or an error if the sign-in has ended.
-func (id *Identifier) lookUp(r *http.Request, who Identity) (Identity, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), id.queryTimeout)
+func (i *Identifier) lookUp(r *http.Request, who Identity) (Identity, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), i.queryTimeout)
 	defer cancel()
 	var entry board.NameEntry
 	var err error
-	onlyUsesName := !who.hasEntry() && !who.Anonymous && !id.mode.isExternal()
+	onlyUsesName := !who.hasEntry() && !who.Anonymous && !i.mode.isExternal()
 	if onlyUsesName { // another user may own that name by now
-		who.watchForClaim = !who.nameOnly() && !id.clients.Of(r).Unlimited
-		entry, err = id.registry.Directory.Owner(ctx, board.Name(who.User))
+		who.watchForClaim = !who.nameOnly() && !i.clients.Of(r).Unlimited
+		entry, err = i.registry.Directory.Owner(ctx, board.Name(who.User))
 	} else {
-		entry, err = id.registry.Directory.EntryOf(ctx, who.User, who.entry)
+		entry, err = i.registry.Directory.EntryOf(ctx, who.User, who.entryID)
 	}
 	if !storeFailed(err) {
-		return id.checkEntry(who, entry, err)
+		return i.checkEntry(who, entry, err)
 	}
 
 	// People stay signed in while the store is down.
-	who, memoryErr := id.lookUpInMemory(who)
+	who, memoryErr := i.lookUpInMemory(who)
 	if memoryErr != nil {
-		return Identity{}, err
+		return Identity{}, err // the store's error and not memoryErr, so that the client keeps its cookie
 	}
 	return who, nil
 }
 
 // lookUpInMemory is lookUp without the store. It sees only the registry's journal, which each node keeps in memory.
 // The entries that players have claimed are not in the journal, but everything that ends their sign-ins is.
-func (id *Identifier) lookUpInMemory(who Identity) (Identity, error) {
-	entry, err := id.registry.Directory.JournalEntryOf(who.User)
-	hasClaimedEntry := errors.Is(err, board.ErrEntryUnknown) && who.hasEntry() && id.mode.HasNewcomers()
+func (i *Identifier) lookUpInMemory(who Identity) (Identity, error) {
+	entry, err := i.registry.Directory.JournalEntryOf(who.User)
+	hasClaimedEntry := errors.Is(err, board.ErrEntryUnknown) && who.hasEntry() && i.mode.HasNewcomers()
 	if hasClaimedEntry {
 		who.Name = entry.FullName()
 		return who, nil
 	}
-	return id.checkEntry(who, entry, err)
+	return i.checkEntry(who, entry, err)
 }
 
 // checkEntry checks the identity in a token against the registry's answer, and adds the current name and role.
 // entryErr is nil, or says why there is no valid entry. Even then, entry has the user's name. It does no I/O.
-func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr error) (Identity, error) {
+func (i *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr error) (Identity, error) {
 	who.Name = entry.FullName()
-	if id.mode.isExternal() { // the provider or the proxy vouches for the user
-		if id.registry.Directory.LockedOut(who.User) {
+	if i.mode.isExternal() { // the provider or the proxy vouches for the user
+		if i.registry.Directory.LockedOut(who.User) {
 			return Identity{}, errLockedOut
 		}
 		if entryErr == nil && !who.nameOnly() {
@@ -70,23 +70,24 @@ func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr e
 		return who, nil
 	}
 
+	// If anybody has or had this name, the entry names that user instead.
 	nobodyOwnsName := errors.Is(entryErr, board.ErrEntryUnknown) && entry.User == who.User
 	switch {
 	case errors.Is(entryErr, board.ErrEntryRevoked):
 		return Identity{}, entryErr
-	case who.Anonymous && (entry.ID != "" || id.wasReplaced(who.User)):
+	case who.Anonymous && (entry.ID != "" || i.wasReplaced(who.User)):
 		return Identity{}, errHasName
-	case id.mode == Open && !who.hasEntry() && nobodyOwnsName:
+	case i.mode == Open && !who.hasEntry() && nobodyOwnsName:
 		return who, nil
 	case entryErr != nil:
 		return Identity{}, entryErr
-	case who.nameOnly() && !id.registry.Directory.LinkReplaced(entry.User):
-		// Such a token may still paint under the name, without its role, until the name gets a new link.
+	case who.nameOnly() && !i.registry.Directory.LinkReplaced(entry.User):
+		// A name-only token may still paint under the name, without its role, until the name gets a new link.
 		who.User = entry.User
 		return who, nil
-	case who.hasEntry() && who.entry != entry.ID:
+	case who.hasEntry() && who.entryID != entry.ID:
 		return Identity{}, fmt.Errorf("%w: the name has a new link", board.ErrEntryRevoked)
-	case who.entry != entry.ID:
+	case who.entryID != entry.ID: // the token is of somebody who only used the name, and it has an owner now
 		return Identity{}, board.ErrNameTaken
 	}
 	who.Role = entry.Role
@@ -96,26 +97,27 @@ func (id *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr e
 }
 
 // wasReplaced reports whether an anonymous visitor has become another user, whose ID is the name that they chose.
-// If they have claimed that name, the registry knows it. If they only use it, only the node that let them knows it.
-func (id *Identifier) wasReplaced(anonymous board.UserID) bool {
-	return id.replaced.has(anonymous) || id.registry.Directory.Has(id.signer.claimID(anonymous))
+// If they have claimed that name, the registry knows it. If they only use it, just one node knows it:
+// the one that signed them in.
+func (i *Identifier) wasReplaced(anonymous board.UserID) bool {
+	return i.replaced.has(anonymous) || i.registry.Directory.Has(i.signer.claimID(anonymous))
 }
 
 // SignedOut reports whether a sign-in has ended since Identify returned it: its token has expired, or its name was
 // revoked, was erased, or has a new link or owner.
 // It reads the store only for a name without an owner, on a board where players can claim it.
-func (id *Identifier) SignedOut(who Identity, now time.Time) bool {
+func (i *Identifier) SignedOut(who Identity, now time.Time) bool {
 	if !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix() {
 		return true
 	}
-	if _, err := id.lookUpInMemory(who); err != nil {
+	if _, err := i.lookUpInMemory(who); err != nil {
 		return true
 	}
-	if !who.watchForClaim || !id.board.Settings().KeepNames {
+	if !who.watchForClaim || !i.board.Settings().KeepNames {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), id.queryTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), i.queryTimeout)
 	defer cancel()
-	owner, _ := id.registry.Directory.Owner(ctx, board.Name(who.User)) // if the store fails, the sign-in goes on
+	owner, _ := i.registry.Directory.Owner(ctx, board.Name(who.User)) // if the store fails, the sign-in goes on
 	return owner.ID != ""
 }

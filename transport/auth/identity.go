@@ -17,7 +17,7 @@ type Identity struct {
 	Expires   time.Time  // when the sign-in ends; zero if that is not known
 	Role      board.Role // at the time of the request
 
-	entry   string // the ID of the user's entry in the registry; "" if they own no name
+	entryID string // the ID of the user's entry in the registry; "" if they own no name
 	sinceMs int64  // when the user arrived, in Unix milliseconds
 	waitMs  int64  // the delay before a newcomer's first placement, as the settings had it at sinceMs
 
@@ -53,7 +53,7 @@ func identityOfOwner(entry board.NameEntry) Identity {
 		User:    entry.User,
 		Name:    entry.FullName(),
 		Role:    entry.Role,
-		entry:   entry.ID,
+		entryID: entry.ID,
 		sinceMs: entry.AtMs,
 		waitMs:  entry.WaitMs,
 	}
@@ -64,9 +64,9 @@ func identityOfOwner(entry board.NameEntry) Identity {
 }
 
 // hasEntry reports whether the user owns their name.
-func (who Identity) hasEntry() bool { return who.entry != "" }
+func (who Identity) hasEntry() bool { return who.entryID != "" }
 
 // nameOnly reports whether the token has a name, but neither an entry nor a time of arrival.
-// Releases without roles made such tokens. They do not prove who owns the name.
-// So they stay valid until they expire, but grant no role and no personal link.
+// Releases without roles made such tokens. So does this one, if a JWT or a proxy spells a name in another way.
+// They do not prove who owns the name. So they stay valid until they expire, but grant no role and no link.
 func (who Identity) nameOnly() bool { return !who.hasEntry() && who.sinceMs == 0 }

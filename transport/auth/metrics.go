@@ -24,7 +24,7 @@ const (
 	tokenExpired   = "expired"   // correctly signed, but too old
 	tokenReplaced  = "given_up"  // of an anonymous identity whose owner chose a name instead
 	tokenRevoked   = "revoked"   // its name was revoked, has expired, or has another owner
-	tokenOfAccount = "id_token"  // from an account provider, and failed a check
+	tokenBadID     = "id_token"  // an account provider's ID token that failed a check
 	tokenUntrusted = "untrusted" // a user header that is repeated, or not from a trusted proxy
 )
 
@@ -44,7 +44,7 @@ func newMetrics(set *counters.Set) *metrics {
 
 // badTokenReasons lists our own reasons and those of tokens of an identity provider.
 func badTokenReasons() []string {
-	reasons := []string{tokenForged, tokenExpired, tokenReplaced, tokenRevoked, tokenUntrusted, tokenOfAccount}
+	reasons := []string{tokenForged, tokenExpired, tokenReplaced, tokenRevoked, tokenUntrusted, tokenBadID}
 	for _, r := range jwt.Reasons {
 		if !slices.Contains(reasons, string(r)) {
 			reasons = append(reasons, string(r))

@@ -8,6 +8,7 @@ import (
 )
 
 // Origins records which network each player comes from, so that the staff can close it to newcomers.
+// It has nothing to do with HTTP's Origin header.
 type Origins struct {
 	clients  *limit.Clients
 	networks *networks.Service

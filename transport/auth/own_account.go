@@ -54,7 +54,7 @@ func (o *ownAccount) postReplaceLink(w http.ResponseWriter, r *http.Request) err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)
 	defer cancel()
-	change := board.PersonChange{User: who.User, Link: who.entry, By: string(who.User)}
+	change := board.PersonChange{User: who.User, Link: who.entryID, By: string(who.User)}
 	entry, err := o.registry.Links.Replace(ctx, change)
 	if err != nil {
 		return o.registryErrors.forPlayer(err)
@@ -77,8 +77,8 @@ func (o *ownAccount) postErase(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.Refused, "send the name with which you are signed in. Reload the page to see it")
 	}
 	vouchedFor := o.mode.isExternal() && !who.nameOnly()
-	isOnlyUser := who.hasEntry() || who.Anonymous || vouchedFor
-	if !isOnlyUser {
+	mayBeShared := !who.hasEntry() && !who.Anonymous && !vouchedFor
+	if mayBeShared {
 		return problem.New(problem.Forbidden, "other people may use this name too. Ask a host to erase it")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), o.queryTimeout)

@@ -37,7 +37,7 @@ const (
 
 	tokenVersion = 1
 	macBytes     = sha256.Size
-	// tokenCharsMax is the length of the longest token, in characters.
+	// tokenCharsMax is the length of the longest token, in characters. Base64 has 4 for every 3 bytes, rounded up.
 	tokenCharsMax = (userOffset + board.UserBytesMax + macBytes + 2) / 3 * 4
 	// tokenTTL is how long a token is valid.
 	tokenTTL = 180 * 24 * time.Hour
@@ -48,10 +48,10 @@ const (
 const (
 	flagAnonymous = 1 << iota
 	flagEntry     // extra is the ID of the user's entry
-	flagArrival   // extra is the time of arrival in Unix milliseconds, followed by waitBits
+	flagArrival   // extra is the time of arrival in Unix milliseconds, and then the newcomer's wait in seconds
 )
 
-// waitBits is the size of the newcomer's wait in a token, which is in seconds.
+// waitBits is how many of the lowest bits of extra hold the newcomer's wait.
 const waitBits = 20
 
 // Errors of Signer.open.
@@ -74,7 +74,8 @@ func NewSigner(key []byte, mode Mode) *Signer {
 	if mode != Open {
 		s.domain += string(mode) + "\n"
 	}
-	suffix := s.mac(s.domain, []byte("cookie"))[:4]
+	const suffixBytes = 4
+	suffix := s.mac(s.domain, []byte("cookie"))[:suffixBytes]
 	s.cookieName = CookieName + "_" + hex.EncodeToString(suffix)
 	return s
 }
@@ -110,7 +111,7 @@ func (s *Signer) Seal(who Identity) string {
 	switch {
 	case who.hasEntry():
 		payload[flagsOffset] |= flagEntry
-		entryID, _ := hex.DecodeString(who.entry)
+		entryID, _ := hex.DecodeString(who.entryID)
 		copy(payload[extraOffset:], entryID)
 	case who.sinceMs != 0:
 		payload[flagsOffset] |= flagArrival
@@ -150,7 +151,7 @@ func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	who := Identity{User: user, Anonymous: flags&flagAnonymous != 0, Expires: time.Unix(expires, 0)}
 	switch {
 	case flags&flagEntry != 0:
-		who.entry = hex.EncodeToString(extra)
+		who.entryID = hex.EncodeToString(extra)
 	case flags&flagArrival != 0:
 		arrival := binary.BigEndian.Uint64(extra)
 		waitSeconds := arrival % (1 << waitBits)

@@ -61,7 +61,7 @@ func newAccountFlow(cfg Config, deps Deps, parts *shared, signIn *accountSignIn)
 		Clients:      deps.Clients,
 		Log:          deps.Log,
 		Metrics:      deps.Metrics,
-		BadIDTokens:  parts.metrics.badTokens[tokenOfAccount],
+		BadIDTokens:  parts.metrics.badTokens[tokenBadID],
 	})
 }
 

@@ -133,7 +133,8 @@ func (s *LinkSignIn) checkName(
 		return "", nil // the registry refuses the link, unless it is that owner's
 	}
 
-	var known bool // the board has seen a user with this name as their ID, and the client will paint on as that user
+	// If a known user has this name as their ID, the client becomes that user, and cannot keep its own ID.
+	var known bool
 	if isHostLink {
 		known, _ = s.nameRules.isKnown(readCtx, name.Short()) // the host may have any name
 	} else {
@@ -164,7 +165,7 @@ func (s *LinkSignIn) postLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	answer := ownLink{User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous}
 	if who.hasEntry() {
-		answer.Link = s.URL(who.entry)
+		answer.Link = s.URL(who.entryID)
 	}
 	return httpjson.Write(w, http.StatusOK, answer)
 }

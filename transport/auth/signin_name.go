@@ -116,14 +116,14 @@ func (s *NameSignIn) findEntry(ctx context.Context, req nameRequest) (board.Name
 	ctx, cancel := context.WithTimeout(ctx, s.queryTimeout)
 	defer cancel()
 	if req.current.hasEntry() && req.keepsName() {
-		return s.registry.Directory.EntryOf(ctx, req.current.User, req.current.entry)
+		return s.registry.Directory.EntryOf(ctx, req.current.User, req.current.entryID)
 	}
 	return s.registry.Directory.Owner(ctx, req.name)
 }
 
 // takeOwnedName signs in the owner of a name, and refuses everybody else.
 func (s *NameSignIn) takeOwnedName(r *http.Request, req nameRequest, entry board.NameEntry) (Identity, error) {
-	if entry.ID == req.current.entry {
+	if entry.ID == req.current.entryID {
 		return identityOfOwner(entry), nil
 	}
 	former := req.current.formerAnonymous
@@ -149,9 +149,10 @@ func (s *NameSignIn) takeOwnedName(r *http.Request, req nameRequest, entry board
 // takeFreeName lets the client claim or use a name that has no owner.
 func (s *NameSignIn) takeFreeName(r *http.Request, req nameRequest) (Identity, error) {
 	// Bots at unlimited addresses, such as load tests, claim no names unless they send a password.
-	// This grants nothing, so it does no harm if a proxy makes a remote client look local.
+	// A proxy may make a remote client look like such a bot. That is harmless: the client just owns no name.
 	isUnlimitedBot := s.clients.Of(r).Unlimited && s.claims.isProgram(r)
 	willOwn := s.board.Settings().KeepNames && (req.password != "" || !isUnlimitedBot)
+	// Without an entry, a user's name differs from their ID only if the staff has renamed them.
 	renamedByStaff := req.keepsName() && req.current.User != req.name.Short()
 	switch {
 	case !req.keepsName() && s.identifier.isBanned(r.Context(), req.current):
@@ -175,9 +176,10 @@ func (s *NameSignIn) claimFreeName(r *http.Request, req nameRequest) (Identity, 
 		return Identity{}, err
 	}
 	keepsAnonymousID := req.current.Anonymous && user == req.current.User
+	mustChangeAnonymousID := req.current.Anonymous && namesAreIDs
 
 	var who Identity
-	if keepsAnonymousID || req.current.Anonymous && namesAreIDs {
+	if keepsAnonymousID || mustChangeAnonymousID {
 		who = continueAs(req.current, user) // needs no quota, because an anonymous visitor can claim only one name
 	} else {
 		who, err = s.become(r, req.current, user)
@@ -187,12 +189,13 @@ func (s *NameSignIn) claimFreeName(r *http.Request, req nameRequest) (Identity, 
 	}
 	who, err = s.claimAs(r, req, who)
 
-	// If an upgrade has just ended, the client's own earlier try may have reserved the name under its other ID.
+	// A claim made during an upgrade has the name as its user ID, and a later one may have another ID.
+	// So the name may be taken by the client's own earlier try. Then try again with the other ID.
 	isTaken := problem.Is(err, problem.NameTaken) && !problem.From(err).Similar
 	switch {
-	case isTaken && namesAreIDs && !s.registry.Level.NamesAreIDs():
+	case isTaken && namesAreIDs && !s.registry.Level.NamesAreIDs(): // the upgrade has ended during this request
 		return s.claimFreeName(r, req)
-	case isTaken && keepsAnonymousID && !isLong(req.name):
+	case isTaken && keepsAnonymousID && !isLong(req.name): // the earlier try may date from the upgrade
 		return s.claimAs(r, req, continueAs(req.current, req.name.Short()))
 	}
 	return who, err
@@ -209,7 +212,7 @@ func (s *NameSignIn) chooseUserID(r *http.Request, req nameRequest, namesAreIDs 
 		return "", err
 	case known || namesAreIDs: // a known name keeps its tiles, cooldown and ban
 		return req.name.Short(), nil
-	case req.current.Anonymous: // so does the visitor
+	case req.current.Anonymous: // an anonymous visitor keeps their tiles, cooldown and ban
 		return req.current.User, nil
 	case s.claims.isProgram(r) && !isLong(req.name):
 		return req.name.Short(), nil
@@ -239,7 +242,8 @@ func (s *NameSignIn) useFreeName(r *http.Request, req nameRequest) (Identity, er
 	}
 	user := req.name.Short()
 	if req.current.Anonymous {
-		// Other nodes do not learn that this visitor has a name now. Without a captcha, they could get one at each.
+		// Other nodes do not learn that this visitor has a name now.
+		// Without a captcha, one anonymous token could therefore get a new name at each node.
 		if err := s.captcha.Check(r); err != nil {
 			return Identity{}, err
 		}

@@ -128,7 +128,8 @@ func (g *Gate) Check(r *http.Request) error {
 
 // verify checks a token, records whether checks are working, and returns the problem for the newcomer.
 func (g *Gate) verify(r *http.Request, token string) error {
-	// A visitor who hangs up does not end the check. That would look like an outage, and cost no quota.
+	// The check goes on if the visitor hangs up. A cancelled check would look like an outage of the provider,
+	// and a false token would not count against the network's quota.
 	ctx := context.WithoutCancel(r.Context())
 	err := g.verifier.Verify(ctx, token, g.sites(r))
 	g.health.Note(err, time.Now())

@@ -61,7 +61,7 @@ func (h *Health) Note(result error, now time.Time) {
 }
 
 func (h *Health) noteRejection(result error, now time.Time) {
-	warned := h.rejectsAll(now)
+	alreadyWarned := h.rejectsAll(now)
 	if now.Sub(h.rejectedAt) > rejectionWindow {
 		h.forgetRejections()
 	}
@@ -74,7 +74,7 @@ func (h *Health) noteRejection(result error, now time.Time) {
 			h.log.Warn(otherSite.Error() + ". " + otherSiteAdvice)
 		}
 	}
-	if !warned && h.rejectsAll(now) {
+	if !alreadyWarned && h.rejectsAll(now) {
 		h.log.Warn(h.rejectionWarning())
 	}
 }
@@ -102,6 +102,7 @@ func (h *Health) hasOutage(now time.Time) bool {
 	return h.outage != nil && now.Sub(h.outageAt) < warningTTL
 }
 
+// rejectsAll reports whether many tokens in a row were rejected, the last one recently, and none has passed for long.
 func (h *Health) rejectsAll(now time.Time) bool {
 	return h.rejected >= rejectedInARowMin &&
 		now.Sub(h.rejectedAt) < warningTTL &&
@@ -109,10 +110,10 @@ func (h *Health) rejectsAll(now time.Time) bool {
 }
 
 func (h *Health) rejectionWarning() string {
-	const rejectsAll = "this node has rejected every recent captcha"
+	const allRejected = "this node has rejected every recent captcha"
 	if h.otherSite != nil {
-		return fmt.Sprintf("%s: %v. %s", rejectsAll, h.otherSite, otherSiteAdvice)
+		return fmt.Sprintf("%s: %v. %s", allRejected, h.otherSite, otherSiteAdvice)
 	}
-	return rejectsAll + ". Try to join in a private window. " +
+	return allRejected + ". Try to join in a private window. " +
 		"If that fails, check that both keys belong to the same widget"
 }

@@ -87,18 +87,18 @@ func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	}
 	id, named := t.Header["kid"].(string)
 	set := jwt.VerificationKeySet{}
-	err := fmt.Errorf("no key has the id %.50q", id)
+	whyNoKey := fmt.Errorf("no key has the id %.50q", id)
 	for _, k := range v.keys() {
 		switch {
 		case named && k.id != "" && k.id != id: // the token names another key
 		case k.err != nil:
-			err = &unusableKeyError{k.err}
+			whyNoKey = &unusableKeyError{k.err}
 		default:
 			set.Keys = append(set.Keys, k.value)
 		}
 	}
 	if len(set.Keys) == 0 {
-		return nil, err
+		return nil, whyNoKey
 	}
 	return set, nil
 }

@@ -252,12 +252,14 @@ func (k *jwk) value() (any, error) {
 		}
 		return ed25519.PublicKey(x), err
 	}
+	// An RSA key has the modulus n and the exponent e.
+	const exponentBytesMax = 4
 	n, err := decode("n", k.N)
 	if err != nil {
 		return nil, err
 	}
 	e, err := decode("e", k.E)
-	if err != nil || len(e) > 4 {
+	if err != nil || len(e) > exponentBytesMax {
 		return nil, errors.New("e is missing or not a valid exponent")
 	}
 	exponent := int(new(big.Int).SetBytes(e).Int64())

@@ -81,16 +81,16 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			return response, nil
 		}
 		response.Body.Close()
-		wait, asked := retryAfter(response.Header)
+		wait, hasRetryAfter := retryAfter(response.Header)
 		personal := t.isPersonal(r, response)
 		switch {
-		case personal && (!asked || wait > time.Until(giveUp)):
+		case personal && (!hasRetryAfter || wait > time.Until(giveUp)):
 			return nil, ErrPersonLimited
 		case personal:
 			if !worker.Sleep(r.Context(), wait) {
 				return nil, r.Context().Err()
 			}
-		case !asked:
+		case !hasRetryAfter:
 			return nil, &BusyError{Wait: pauseMin, Reason: "the provider has answered " + response.Status}
 		default:
 			t.pause(wait)
@@ -107,12 +107,12 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // isLimit reports whether a response asks for fewer requests. GitHub may say so with 403, and without Retry-After.
 func isLimit(response *http.Response) bool {
-	_, asked := retryAfter(response.Header)
+	_, hasRetryAfter := retryAfter(response.Header)
 	usedUp := response.Header.Get("X-RateLimit-Remaining") == "0"
 	status := response.StatusCode
 	return status == http.StatusTooManyRequests ||
 		status == http.StatusForbidden && usedUp ||
-		status >= http.StatusBadRequest && asked
+		status >= http.StatusBadRequest && hasRetryAfter
 }
 
 // isPersonal reports whether a limit is known to concern only the person whose token the request carries.

@@ -53,7 +53,7 @@ type Person struct {
 type Provider struct {
 	cfg        Config
 	client     *http.Client
-	slots      chan struct{}
+	slots      chan struct{} // holds one value for each call that is under way
 	transport  *pausingTransport
 	discovered atomic.Pointer[discovery] // nil until discovery succeeds, and for plain OAuth 2.0
 	authStyle  atomic.Int32              // the oauth2.AuthStyle of the first exchange that succeeded
@@ -147,7 +147,10 @@ func (p *Provider) exchange(ctx context.Context, flow *oauth2.Config, code, veri
 	}
 	token, err := try(oauth2.AuthStyleInHeader)
 	refusal, refused := errors.AsType[*oauth2.RetrieveError](err)
-	if !refused || refusal.ErrorCode == "invalid_grant" || refusal.Response.StatusCode >= http.StatusTooManyRequests {
+	// A bad code, a rate limit or a server error (429 and above) says nothing about where the secret belongs.
+	mayWantBody := refused && refusal.ErrorCode != "invalid_grant" &&
+		refusal.Response.StatusCode < http.StatusTooManyRequests
+	if !mayWantBody {
 		return token, err
 	}
 	token, bodyErr := try(oauth2.AuthStyleInParams)
