@@ -24,6 +24,7 @@ import (
 )
 
 // Operations carries out the requests that need the actors or the store.
+// Each embedded interface is the part that some handlers need.
 type Operations interface {
 	moderation.Settings
 	staff.Users
@@ -45,18 +46,18 @@ type Board interface {
 // Deps are the dependencies of an API.
 type Deps struct {
 	Operations  Operations
-	Registry    *people.Service
+	Registry    *people.Service // knows names, links, roles and reports
 	Moderation  *moderation.Service
 	Groups      *peoplegroups.Service
 	Board       Board
 	Events      setup.EventArchive
 	ClusterInfo operate.ClusterInfo
 	Maintenance operate.Maintenance
-	Exporter    operate.Exporter // optional
-	Attachments *attachment.Store
+	Exporter    operate.Exporter  // optional
+	Attachments *attachment.Store // keeps the rules, the links and the logo
 	Auth        *auth.Authenticator
-	Clients     *limit.Clients
-	Problems    *problem.Writer
+	Clients     *limit.Clients  // limits the requests of each address
+	Problems    *problem.Writer // counts the failures of streamed answers
 	Log         *slog.Logger
 
 	// Status is Operations.Status with the server's sessions and warnings.
@@ -70,9 +71,9 @@ type Deps struct {
 
 	// PublicURL returns the page's address, for links.
 	PublicURL func() string
-	// GuestURL returns the page's address for other people than the sender of a request.
+	// GuestURL returns the page's address that the sender of a request should give to guests.
 	GuestURL func(*http.Request) string
-	// GuestAddresses returns the alternatives to GuestURL.
+	// GuestAddresses returns the page's address in each of the machine's networks. A host may prefer one to GuestURL.
 	GuestAddresses func(*http.Request) []GuestAddress
 
 	// Memory bounds the size of logos and stamps.

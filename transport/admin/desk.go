@@ -19,9 +19,9 @@ import (
 const DeskPath = "/api/v1/desk"
 
 // AddDesk serves the desk: the operators' routes that a moderator or host may call, and the desk's own routes.
-// The parameter more adds operators' routes that other packages handle.
-func (a *API) AddDesk(mux *route.Mux, more ...route.Route) {
-	routes := slices.Concat(a.operatorRoutes, more, a.deskOnlyRoutes)
+// otherRoutes are operators' routes that other packages handle.
+func (a *API) AddDesk(mux *route.Mux, otherRoutes ...route.Route) {
+	routes := slices.Concat(a.operatorRoutes, otherRoutes, a.deskOnlyRoutes)
 	routes = slices.DeleteFunc(routes, func(r route.Route) bool { return r.Role == route.Operator })
 	mux.Add(route.Mount{Prefix: DeskPath, Identify: a.deskGuard.identify, Timeout: a.deskTimeout}, routes...)
 }
@@ -39,6 +39,7 @@ func (g *deskGuard) identify(w http.ResponseWriter, r *http.Request, needed rout
 	w.Header().Set("Cross-Origin-Resource-Policy", "same-origin")
 
 	// The origin check allows every GET, but other sites must not start searches or downloads either.
+	// So it gets a copy of the request that looks like a POST.
 	asWrite := *r
 	asWrite.Method = http.MethodPost
 	if g.origins.Check(&asWrite) != nil {
@@ -63,11 +64,11 @@ func (g *deskGuard) refusal(r *http.Request, caller route.Caller) error {
 		return problem.New(problem.Token, "open your personal link to sign in")
 	case caller.Identity.(auth.Identity).Role == board.RoleNone:
 		return problem.New(problem.Role, g.whyNoRole(r.Context(), caller.User))
-	case caller.Has(route.Player): // a moderator who is not banned
+	case caller.Has(route.Player): // not banned, so this is a moderator at a host's route
 		return problem.New(problem.Role, "ask a host to do this")
-	case r.Method == http.MethodGet: // the page closes the desk when it gets problem.Role
+	case r.Method == http.MethodGet: // banned; problem.Role makes the page close the desk
 		return problem.New(problem.Role, whyBanned)
-	default:
+	default: // banned
 		return problem.New(problem.Forbidden, whyBanned)
 	}
 }

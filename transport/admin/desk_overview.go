@@ -21,7 +21,7 @@ type Overview struct {
 	OpenReports int                  `json:"open_reports"`
 	JobsRunning int                  `json:"jobs_running"`
 	Settings    board.SettingsRecord `json:"settings"`
-	FrozenBy    string               `json:"frozen_by"` // "" if the board is open, or was frozen by the plan
+	FrozenBy    string               `json:"frozen_by"` // "" if the board is open, or a scheduled change froze it
 	FrozenWhy   string               `json:"frozen_why"`
 	Ready       bool                 `json:"ready"`
 	Reasons     []string             `json:"reasons"` // why the node is not ready
@@ -37,14 +37,14 @@ type GuestAddress struct {
 	Adapter string `json:"adapter"` // the system's name for the network adapter; may be empty
 }
 
-// deskOverview serves the Overview. Deps describes its fields.
+// deskOverview serves the Overview.
 type deskOverview struct {
 	board          Board
 	moderation     *moderation.Service
 	registry       *people.Service
-	status         func(context.Context) board.Status
-	guestURL       func(*http.Request) string
-	guestAddresses func(*http.Request) []GuestAddress
+	status         func(context.Context) board.Status // describes this node
+	guestURL       func(*http.Request) string         // for Overview.URL
+	guestAddresses func(*http.Request) []GuestAddress // for Overview.Addresses
 }
 
 // Routes returns the route of the overview.

@@ -1,5 +1,5 @@
-// Package admin assembles the HTTP API of the staff: operators, hosts and moderators. It owns the list of all route
-// tables and the access rules of the desk, which is the panel on the page where hosts and moderators work.
+// Package admin assembles the HTTP API of the staff: operators, hosts and moderators. It owns the list of all routes,
+// and the access rules of the desk. The desk is the panel on the page where hosts and moderators work.
 //
 // Operators call the routes under /admin/v1, on their own listener. Hosts and moderators call the same handlers under
 // /api/v1/desk, as far as their role allows. The handlers are in four packages:

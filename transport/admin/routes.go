@@ -9,9 +9,9 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// This file lists all route tables, and gives each type of handlers its dependencies.
+// This file builds the handlers of each subject with their dependencies, and collects their routes.
 
-// routeTable is a type of handlers.
+// routeTable is the handlers of one subject, such as bans or invites.
 type routeTable interface {
 	Routes() []route.Route
 }

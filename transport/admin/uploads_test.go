@@ -94,8 +94,9 @@ func TestPicturesObeyTheMemoryLimit(t *testing.T) {
 		"a large file without a limit": {0, logo, padded, ""},
 	} {
 		var log strings.Builder
-		api := New(Deps{Registry: &people.Service{}, 
-			Memory: c.limit, Attachments: &attachment.Store{Blobs: discardedBlobs{}},
+		api := New(Deps{
+			Registry: &people.Service{},
+			Memory:   c.limit, Attachments: &attachment.Store{Blobs: discardedBlobs{}},
 			Auth: &auth.Authenticator{}, Log: slog.New(slog.NewTextHandler(&log, nil)),
 		})
 		body := c.file

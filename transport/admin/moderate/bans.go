@@ -84,7 +84,7 @@ type banRequest struct {
 	UntilMs *int64 `json:"until_ms"` // Unix milliseconds; none: for ever
 	Reason  string `json:"reason"`   // what the banned user reads
 	Unseen  bool   `json:"unseen"`   // allow a user that the board has never seen
-	Shorten bool   `json:"shorten"`  // at the desk, also replace a ban that ends later
+	Shorten bool   `json:"shorten"`  // also replace a ban that ends later, as operators always do
 	staff.Authorship
 }
 

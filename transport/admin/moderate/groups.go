@@ -17,7 +17,7 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// groupsListedMax is how many groups a list has. The staff finds smaller ones by a search.
+// groupsListedMax is how many groups a list has at most. The staff finds the other groups by a search.
 const groupsListedMax = 200
 
 // Groups lets the staff list, rename, remove and restore the players' groups, and delete their templates.
@@ -42,7 +42,7 @@ func (h *Groups) Routes() []route.Route {
 	}
 }
 
-func groupOf(r *http.Request) board.GroupID { return board.GroupID(r.PathValue("group")) }
+func groupInPath(r *http.Request) board.GroupID { return board.GroupID(r.PathValue("group")) }
 
 // getGroups answers GET /groups?search=TEXT.
 func (h *Groups) getGroups(w http.ResponseWriter, r *http.Request) error {
@@ -72,7 +72,7 @@ func searchGroups(list []board.GroupSummary, text string) []board.GroupSummary {
 
 // getGroup answers GET /groups/{group} with the group and its authors.
 func (h *Groups) getGroup(w http.ResponseWriter, r *http.Request) error {
-	details, err := h.Groups.Details(r.Context(), groupOf(r))
+	details, err := h.Groups.Details(r.Context(), groupInPath(r))
 	if err != nil {
 		return groups.Problem(err)
 	}
@@ -141,12 +141,12 @@ func (h *Groups) putFounder(w http.ResponseWriter, r *http.Request) error {
 
 // decide carries out a decision about the request's group, and answers 204.
 func (h *Groups) decide(w http.ResponseWriter, r *http.Request, author staff.Authorship, d board.GroupDecision) error {
-	d.Group = groupOf(r)
+	d.Group = groupInPath(r)
 	d.By = author.By
 	d.Why = author.Why
 	err := h.Moderation.DecideOnGroup(r.Context(), d)
 	if errors.Is(err, feature.ErrWaiting) {
-		return err // unlike players, the staff is told which node is older
+		return err // an upgrade is unfinished; groups.Problem would hide the details, as it does from players
 	}
 	if err != nil {
 		return groups.Problem(err)

@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// drawPlan draws the live board with a plan's changes. The request's parameters rect and shrink may choose the view.
+// drawPlan draws the live board with a plan's changes. The request may choose the view: the parameter rect is the area,
+// and shrink is the side of a pixel in tiles.
 // In a picture that is scaled down, a changed tile colours its whole pixel, so that it does not vanish.
 func drawPlan(r *http.Request, live Board, plan *board.RollbackPlan) (board.Preview, error) {
 	preview := board.Preview{Tiles: plan.Tiles, Events: plan.Events}
@@ -21,7 +22,7 @@ func drawPlan(r *http.Request, live Board, plan *board.RollbackPlan) (board.Prev
 	settings := live.Settings().Settings
 	area := settings.Bounds()
 	if view.Rect == (board.Rect{}) { // the request has no rect
-		area = previewArea(plan, area)
+		area = previewArea(plan, settings.Bounds())
 		if !area.Valid() {
 			return preview, nil // there is nothing to draw
 		}
@@ -53,7 +54,8 @@ func drawPlan(r *http.Request, live Board, plan *board.RollbackPlan) (board.Prev
 // it returns only the blocks around the changes, which may be none.
 func previewArea(plan *board.RollbackPlan, bounds board.Rect) board.Rect {
 	onBoard := plan.Picture.Intersect(bounds)
-	if picture.ShrinkFor(onBoard, picture.PixelsMax) == 1 {
+	fitsUnscaled := picture.ShrinkFor(onBoard, picture.PixelsMax) == 1
+	if fitsUnscaled {
 		return onBoard
 	}
 	var changed board.Rect

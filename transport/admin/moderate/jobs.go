@@ -103,17 +103,18 @@ func (b *rollbackRequest) painters() []string {
 }
 
 func (b *rollbackRequest) validate() error {
-	painters := len(b.painters())
+	painterCount := len(b.painters())
 	if b.Undo != "" {
-		if painters > 0 || b.selection != (selection{}) {
+		hasSelection := b.selection != selection{}
+		if painterCount > 0 || hasSelection {
 			return staff.BadRequestf("undo names a job and takes nothing else")
 		}
 		return nil
 	}
-	if painters > board.JobUsersMax {
-		return staff.BadRequestf("%d users: at most %d in one job", painters, board.JobUsersMax)
+	if painterCount > board.JobUsersMax {
+		return staff.BadRequestf("%d users: at most %d in one job", painterCount, board.JobUsersMax)
 	}
-	if painters == 0 && b.Rect == nil {
+	if painterCount == 0 && b.Rect == nil {
 		return staff.BadRequestf("users, a rect or both are needed, or undo")
 	}
 	return b.selection.validate()
@@ -166,7 +167,7 @@ func (h *Jobs) rollbackJob(ctx context.Context, body *rollbackRequest) (board.Jo
 	}
 	users = moderation.Distinct(users) // two names may stand for one user
 	if len(users) > 0 {
-		job.User = users[0]
+		job.User = users[0] // for older nodes, which ignore Users
 		job.Users = board.NewUserList(users...)
 	}
 	return job, nil

@@ -57,9 +57,9 @@ func (h *Log) getLog(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, staff.ListWithNames(r.Context(), h.Names, nameLogEntry, page))
 }
 
-// search returns the entries that contain text and whose author is by, with names instead of IDs.
-// An empty text or by matches all entries.
-func (h *Log) search(ctx context.Context, entries []moderation.LogEntry, text, by string) []moderation.LogEntry {
+// search returns the entries that match both the text and the author, with names instead of IDs.
+// An empty text matches all entries, and so does an empty author.
+func (h *Log) search(ctx context.Context, entries []moderation.LogEntry, text, author string) []moderation.LogEntry {
 	nameForSearch := func(n naming.Namer, entry *moderation.LogEntry) {
 		nameLogEntry(n, entry)
 		if text != "" { // only a search for text needs the names of all removed users
@@ -69,9 +69,9 @@ func (h *Log) search(ctx context.Context, entries []moderation.LogEntry, text, b
 	entries = staff.ListWithNames(ctx, h.Names, nameForSearch, entries)
 
 	containsText := names.Search(text)
-	author := string(board.Name(strings.TrimSpace(by)).Short())
+	loggedAuthor := string(board.Name(strings.TrimSpace(author)).Short()) // the log cuts long names
 	return slices.DeleteFunc(entries, func(entry moderation.LogEntry) bool {
-		byOther := by != "" && !strings.EqualFold(entry.By, author)
+		byOther := author != "" && !strings.EqualFold(entry.By, loggedAuthor)
 		return byOther || !containsText(searchedTexts(&entry)...)
 	})
 }
@@ -92,8 +92,8 @@ func searchedTexts(entry *moderation.LogEntry) []string {
 // nameLogEntry replaces the IDs in an entry of the log by names.
 func nameLogEntry(n naming.Namer, entry *moderation.LogEntry) {
 	n.By(&entry.By)
-	if plan, changed := entry.Changes["plan"].([]board.PlannedChange); changed {
-		entry.Changes["plan"] = n.Plan(plan)
+	if planned, changed := entry.Changes["plan"].([]board.PlannedChange); changed { // scheduled changes of settings
+		entry.Changes["plan"] = n.Plan(planned)
 	}
 	if entry.Ban != nil {
 		n.Ban(entry.Ban)
@@ -114,7 +114,7 @@ func nameLogEntry(n naming.Namer, entry *moderation.LogEntry) {
 	case entry.Job != nil:
 		n.Job(entry.Job)
 		entry.Target = joinUsers(entry.Job.Users.Users())
-	case entry.What != moderation.WhatRoom && entry.Group == "": // the target is a user
+	case entry.What != moderation.WhatRoom && entry.Group == "": // not about the room code or a group, but a user
 		n.User((*board.UserID)(&entry.Target))
 	}
 }

@@ -84,7 +84,7 @@ func (h *ModeratorUndo) preview(w http.ResponseWriter, r *http.Request, request 
 }
 
 // resolveModerator returns the user with this name if they have ever had a role.
-// Operators record any name that they like, so a player's name in the log does not mean that the player has acted.
+// It refuses any other name, even one in the log: an operator can act under any name, also under a player's.
 func (h *ModeratorUndo) resolveModerator(ctx context.Context, name string) (board.UserID, error) {
 	if err := h.Registry.Refresh(ctx); err != nil {
 		return "", err

@@ -26,7 +26,7 @@ type Painters struct {
 	names      naming.Directory
 
 	searches *semaphore.Weighted // of size searchesMax
-	followUp sync.Mutex          // held by a search for what remains of a raid after a removal
+	followUp sync.Mutex          // held by findRemaining, the search that follows a removal
 }
 
 // NewPainters returns the handlers that search for painters.
@@ -62,7 +62,8 @@ func (h *Painters) getPainters(w http.ResponseWriter, r *http.Request) error {
 func (h *Painters) getRaid(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	removal := query.Get("removal")
-	lead := moderation.Lead{Report: query.Get("report")}
+	lead := moderation.Lead{Report: query.Get("report")} // where the search starts
+	// The newline in the format makes Sscanf refuse text after the third number.
 	_, err := fmt.Sscanf(query.Get("placement"), "%d,%d,%d\n", &lead.Tile.X, &lead.Tile.Y, &lead.AtMs)
 	hasPlacement := err == nil && board.Everywhere().Contains(lead.Tile)
 	if !hasPlacement && lead.Report == "" && removal == "" {
@@ -108,8 +109,8 @@ func (h *Painters) findRaid(ctx context.Context, lead moderation.Lead) (moderati
 	return raid, moderation.SearchError(ctx, err)
 }
 
-// findRemaining finds the raiders that a removal has missed. Desks start this search by themselves, so only one runs at
-// a time. That leaves room for the searches that moderators start.
+// findRemaining finds the raiders that a removal has missed. The page starts this search without being asked. Only one
+// runs at a time, which leaves room for the searches that moderators start.
 func (h *Painters) findRemaining(ctx context.Context, removal string) (moderation.Raid, error) {
 	if !h.followUp.TryLock() {
 		return moderation.Raid{}, othersAreSearching()

@@ -147,7 +147,7 @@ func (h *PlayerReports) readGroupReport(w http.ResponseWriter, r *http.Request) 
 	if err := body.validate(); err != nil {
 		return board.Report{}, err
 	}
-	report := board.Report{Group: groupOf(r), Template: body.Template, Reason: body.Reason, Text: body.Text}
+	report := board.Report{Group: groupInPath(r), Template: body.Template, Reason: body.Reason, Text: body.Text}
 	report, err := h.Groups.Blame(r.Context(), report) // adds the author of what is reported
 	return report, groups.Problem(err)
 }

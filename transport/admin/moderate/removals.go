@@ -15,12 +15,13 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// removalBytesMax bounds the body of a removal, and fits board.RemovalUsersMax long names. A larger one is refused.
+// removalBytesMax bounds the body of a removal. A larger one is refused.
+// It leaves room for board.RemovalUsersMax users with long names.
 const removalBytesMax = 1 << 20
 
-// Extent knows the area of all tiles, including those that were hidden when the board became smaller.
+// Extent knows the board's extent: the area of all tiles, including those that were hidden when the board shrank.
 type Extent interface {
-	// ClipToExtent returns the part of a rectangle that lies in that area.
+	// ClipToExtent returns the part of a rectangle that lies in the extent.
 	ClipToExtent(ctx context.Context, r board.Rect) (board.Rect, error)
 }
 

@@ -7,7 +7,7 @@ import (
 
 // selection is the part of a request's body that has the area and the period of a rollback or a removal.
 type selection struct {
-	Rect    *board.Rect `json:"rect"`     // none: the whole board, with its hidden tiles
+	Rect    *board.Rect `json:"rect"`     // none: the whole board, with the tiles that were hidden when it shrank
 	SinceMs int64       `json:"since_ms"` // Unix milliseconds
 	UntilMs int64       `json:"until_ms"` // none: now
 }

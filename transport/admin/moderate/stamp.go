@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// stampTimeout is how long a request for a stamp may take, since phones upload slowly. Then it fails.
+// stampTimeout bounds a request for a stamp. It is long, because phones upload slowly.
 const stampTimeout = 50 * time.Second
 
 // StampPlanner says what a stamp would do now.
@@ -115,7 +115,7 @@ func (h *Stamps) preview(
 
 // readStampRequest reads the body, if the node has the memory to decode its picture.
 func readStampRequest(w http.ResponseWriter, r *http.Request, budget staff.PictureBudget) (*stampRequest, error) {
-	// If this fails, the server's shorter timeout applies.
+	// Allow a slow upload. If the deadline cannot be set, the server's shorter one applies.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(stampTimeout))
 	base64BytesMax := budget.FileBytesMax() * 4 / 3
 	var body stampRequest
@@ -128,7 +128,8 @@ func readStampRequest(w http.ResponseWriter, r *http.Request, budget staff.Pictu
 	return &body, nil
 }
 
-// toStamp validates the request, and converts its picture to tiles. It also counts those that had to change colour.
+// toStamp validates the request, and converts its picture to tiles. offPalette counts the tiles whose colour
+// is not in the palette. They get the nearest one.
 func (b *stampRequest) toStamp(settings *board.Settings) (stamp board.Stamp, offPalette int, _ error) {
 	if min(b.X, b.Y, b.Width) < 0 || max(b.X, b.Y, b.Width) > board.SideMax {
 		return stamp, 0, staff.BadRequestf("x, y and width must be within 0..%d", board.SideMax)
@@ -177,6 +178,7 @@ func checkStampFits(decoded *imagefile.Picture, rect board.Rect, settings *board
 
 // stampWidthMax returns the largest width at which a picture fits the board and board.StampTilesMax, or 0.
 func stampWidthMax(decoded *imagefile.Picture, settings *board.Settings) int {
+	// Search returns the first width whose successor does not fit, or else the board's width.
 	nextIsTooWide := func(width int) bool {
 		next := width + 1
 		height := imagefile.HeightAt(decoded, next)

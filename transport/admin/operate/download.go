@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// downloadTimeout is how long a download at the desk may take. Then it is aborted.
+// downloadTimeout bounds a download at the desk. One that takes longer is aborted.
 const downloadTimeout = time.Hour
 
 // download streams a file to the client. It sends the headers with the first bytes, so that earlier errors can still be
@@ -37,7 +37,7 @@ func (d *download) Write(p []byte) (int, error) {
 	if err := control.SetWriteDeadline(time.Now().Add(d.writeTimeout)); err != nil {
 		return 0, err
 	}
-	// Extend the deadline afterwards. With HTTP/2, it would also end the stream in a pause between two writes.
+	// The short deadline is only for this write. With HTTP/2, it would also end the stream in a pause before the next.
 	defer control.SetWriteDeadline(time.Now().Add(downloadTimeout))
 	return d.w.Write(p)
 }

@@ -31,8 +31,8 @@ type ExportQuery struct {
 	ToMs   int64       // before this time; 0: all
 	Rect   *board.Rect // nil: the whole board
 	Scale  int         // png and gif: the side of a tile in pixels; 0 means 1
-	Names  bool        // export real names instead of keyed hashes
-	Key    []byte      // the hash key; random if empty
+	Names  bool        // export real names instead of pseudonyms, which are keyed hashes
+	Key    []byte      // the key of those hashes; random if empty
 	Public bool        // leave out what the public may not see; a gif always does
 }
 
@@ -91,8 +91,8 @@ func (h *Exports) getExport(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err != nil {
 		h.Log.Warn("an export was aborted", "format", query.Format, "err", err)
-		h.Problems.Count(board.CodeStore.String())
-		panic(http.ErrAbortHandler) // tells the client that the response is incomplete
+		h.Problems.Count(board.CodeStore.String()) // for the metrics; it is too late to send a problem
+		panic(http.ErrAbortHandler)                // tells the client that the response is incomplete
 	}
 	by := cmp.Or(string(route.CallerOf(r).User), staff.OperatorName(r))
 	h.Log.Info("exported", "by", by, "format", query.Format, "placements", placements, "names", query.Names)

@@ -42,7 +42,7 @@ func (h *Regions) getRegions(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, regions)
 }
 
-// getMap answers with an HTML page. It also does so while the regions are not known, or the page would stop reloading.
+// getMap answers with an HTML page. If the regions are not known, the map is empty: an error would stop the reloading.
 func (h *Regions) getMap(w http.ResponseWriter, r *http.Request) error {
 	regions, _ := h.read(r.Context())
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

@@ -73,7 +73,7 @@ func (h *Verification) postVerify(w http.ResponseWriter, r *http.Request) error 
 	})
 	if err != nil {
 		h.Log.Warn("verify failed", "err", err)
-		h.Problems.Count(board.CodeStore.String())
+		h.Problems.Count(board.CodeStore.String()) // for the metrics; it is too late to send a problem
 		send(VerifyLine{Error: "the journals could not be read to their end: " + err.Error()})
 		return nil
 	}

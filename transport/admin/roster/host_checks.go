@@ -15,7 +15,7 @@ import (
 )
 
 // The checks in this file protect hosts from themselves and from each other. Operators pass them all.
-// A target is what a request says about whom it changes: a name or an ID.
+// A target is the text by which a request names the person to change: a name, a user's ID or an entry's ID.
 
 // checkNotSelf keeps hosts from locking themselves out by changing their own role or link.
 func checkNotSelf(r *http.Request, registry *people.Service, targets ...string) error {
@@ -23,7 +23,8 @@ func checkNotSelf(r *http.Request, registry *people.Service, targets ...string) 
 	if caller.Has(route.Operator) {
 		return nil
 	}
-	own, _ := registry.Directory.EntryOf(r.Context(), caller.User, "")
+	const anyEntryID = ""
+	own, _ := registry.Directory.EntryOf(r.Context(), caller.User, anyEntryID)
 	own.User = caller.User // also if the entry could not be read
 	if isTargeted(r.Context(), registry, own, targets) {
 		return problem.New(problem.Forbidden, "this would lock you out. Ask another host to change your role or link")
@@ -31,16 +32,16 @@ func checkNotSelf(r *http.Request, registry *people.Service, targets ...string) 
 	return nil
 }
 
-// checkNoHost keeps hosts from erasing a host, or ending a host's link.
+// checkTargetsNoHost keeps hosts from erasing a host, or ending a host's link.
 // It protects former hosts too, because hosts can remove each other's role.
-func checkNoHost(r *http.Request, registry *people.Service, targets ...string) error {
+func checkTargetsNoHost(r *http.Request, registry *people.Service, targets ...string) error {
 	if route.CallerOf(r).Has(route.Operator) {
 		return nil
 	}
 	if err := checkNotSelf(r, registry, targets...); err != nil {
 		return err
 	}
-	for _, host := range registry.Roles.EverHosts() {
+	for _, host := range registry.Roles.EverHosts() { // the entries of current and former hosts
 		name := board.Name(staff.NameOf(r.Context(), registry.Directory, host.User))
 		host.SetName(name)
 		if slices.Contains(targets, string(host.User)) || isTargeted(r.Context(), registry, host, targets) {

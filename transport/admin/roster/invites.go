@@ -123,7 +123,8 @@ type revokeRequest struct {
 }
 
 // postRevoke answers POST /invites/revoke with the newly revoked invites. If one does not exist, it revokes none.
-// It also signs out users who have no link. Sessions close at once on this node, and within a second on others.
+// A target may also be a user without a link, who is then signed out.
+// Sessions close at once on this node, and within a second on others.
 func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	var body revokeRequest
 	if err := staff.ReadChange(w, r, &body); err != nil {
@@ -138,15 +139,15 @@ func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 			targets[i] = id
 		}
 	}
-	if err := checkNoHost(r, h.Registry, targets...); err != nil {
+	if err := checkTargetsNoHost(r, h.Registry, targets...); err != nil {
 		return err
 	}
 	users, invites, err := h.splitTargets(r.Context(), targets)
 	if err != nil {
 		return err
 	}
-	for _, user := range users { // again, because a short name may stand for a host
-		if err := checkNoHost(r, h.Registry, string(user)); err != nil {
+	for _, user := range users { // again, because an abbreviation may stand for a host
+		if err := checkTargetsNoHost(r, h.Registry, string(user)); err != nil {
 			return err
 		}
 	}
@@ -162,7 +163,8 @@ func (h *Invites) postRevoke(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, revoked))
 }
 
-// splitTargets finds the targets that name a user who may be signed in without a link. It takes the others for invites.
+// splitTargets sorts the targets into users to sign out, and invites to revoke. A target that names a known user is a
+// user, and any other is an invite. If everybody signs in by a link, all targets are invites.
 func (h *Invites) splitTargets(ctx context.Context, targets []string) ([]board.UserID, []string, error) {
 	mode := h.Auth.Mode()
 	everybodyHasLink := mode.HasLinks() && mode != auth.Open
@@ -173,7 +175,8 @@ func (h *Invites) splitTargets(ctx context.Context, targets []string) ([]board.U
 	var invites []string
 	for _, target := range targets {
 		match, err := h.findUser(ctx, board.Name(target))
-		if err != nil && !errors.Is(err, board.ErrRefused) { // a refusal means that no single user has the short name
+		noSingleUser := errors.Is(err, board.ErrRefused)
+		if err != nil && !noSingleUser {
 			return nil, nil, err
 		}
 		if match.Known {
@@ -185,11 +188,11 @@ func (h *Invites) splitTargets(ctx context.Context, targets []string) ([]board.U
 	return users, invites, nil
 }
 
-// findUser looks up an exact name, or else the short name of an anonymous user.
+// findUser looks up an exact name, or else the abbreviation of an anonymous user.
 func (h *Invites) findUser(ctx context.Context, name board.Name) (staff.Match, error) {
 	match, err := h.Users.LookUp(ctx, name)
-	_, isShortName := names.AnonymousPrefixOf(string(name))
-	if err != nil || match.Known || !isShortName {
+	_, isAbbreviation := names.AnonymousPrefixOf(string(name))
+	if err != nil || match.Known || !isAbbreviation {
 		return match, err
 	}
 	user, err := h.Users.Guess(ctx, name)

@@ -26,6 +26,7 @@ func withLinks(r *http.Request, names naming.Directory, a *auth.Authenticator, l
 	shown := make([]EntryWithLink, len(list))
 	for i, entry := range list {
 		state := entry.State(nowMs)
+		// A claimed name is valid only in the sign-in mode in which it was claimed. An invite has no mode.
 		claimedInOtherMode := entry.SignIn != "" && entry.SignIn != string(mode)
 		if claimedInOtherMode && entry.RevokedMs == 0 {
 			state = "expired"
@@ -53,7 +54,8 @@ func maySeeLink(caller route.Caller, entry *board.NameEntry) bool {
 	case !caller.Has(route.Host):
 		return false
 	case entry.HadRole && entry.UsedMs != 0:
-		// A former role counts too. Otherwise a host could remove the role, copy the link, and restore the role.
+		// The link is in use by somebody who has a role, or had one. If a former role did not count, a host could
+		// remove the role, copy the link, and restore the role.
 		return false
 	case entry.Role == board.RoleHost:
 		return entry.By == string(caller.User) // only the host who has made the link

@@ -47,17 +47,18 @@ type PeoplePage struct {
 }
 
 // getPeople answers GET /people?search=TEXT&page=TOKEN with people whose name contains the text. The first page begins
-// with those whose whole name looks like it, so a known name is found at once on a board of any size.
+// with the lookalikes: those whose whole name is the text, or looks like it. Finding them takes no scan, so a known
+// name is found at once on a board of any size.
 func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 	page := r.URL.Query().Get("page")
-	var part string // in lower case
+	var searched string // in lower case; "" matches everybody
 	var lookalikes []board.NameEntry
 	if text := strings.TrimSpace(r.URL.Query().Get("search")); text != "" {
 		name, err := names.Parse(text)
 		if err != nil {
 			return staff.BadRequestf("search: %v", err)
 		}
-		part = strings.ToLower(string(name))
+		searched = strings.ToLower(string(name))
 		lookalikes, err = h.Registry.Directory.Like(r.Context(), name)
 		if err != nil {
 			return err
@@ -66,10 +67,11 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 
 	matches := func(entry *board.NameEntry) bool {
 		listedFirst := slices.ContainsFunc(lookalikes, func(other board.NameEntry) bool { return other.ID == entry.ID })
-		if entry.User == "" || listedFirst {
+		unusedInvite := entry.User == ""
+		if unusedInvite || listedFirst {
 			return false
 		}
-		return strings.Contains(strings.ToLower(string(entry.FullName())), part)
+		return strings.Contains(strings.ToLower(string(entry.FullName())), searched)
 	}
 	found, next, err := h.Registry.Directory.Search(r.Context(), matches, page, peoplePerPage)
 	if errors.Is(err, board.ErrCursor) {
@@ -95,8 +97,8 @@ type personRequest struct {
 
 // PersonChanged is the answer to a rename or an erasure.
 type PersonChanged struct {
-	User        board.UserID `json:"user"` // the name from now on; as in all answers, it takes the place of the ID
-	DisplayName board.Name   `json:"display_name,omitempty"`
+	User        board.UserID `json:"user"`                   // the name from now on, in the place of the ID
+	DisplayName board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 }
 
 // readChange reads a personRequest, and finds its user. It does not check the new name.
@@ -151,7 +153,7 @@ func (h *People) postErase(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if change.User != route.CallerOf(r).User {
-		if err := checkNoHost(r, h.Registry, string(change.User)); err != nil {
+		if err := checkTargetsNoHost(r, h.Registry, string(change.User)); err != nil {
 			return err
 		}
 	}
@@ -164,13 +166,13 @@ func (h *People) postErase(w http.ResponseWriter, r *http.Request) error {
 }
 
 // postNewLink answers POST /people/link with the person's new entry. Their old link ends, and their devices are signed
-// out. On a board without links, it lets somebody in again whom the staff has signed out.
+// out. On a board without links, the route has one use: it lets a player back in whom the staff has signed out.
 func (h *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	change, err := h.readChange(w, r)
 	if err != nil {
 		return err
 	}
-	if err := checkNoHost(r, h.Registry, string(change.User)); err != nil {
+	if err := checkTargetsNoHost(r, h.Registry, string(change.User)); err != nil {
 		return err
 	}
 	if !h.Auth.Mode().HasLinks() {

@@ -36,7 +36,7 @@ func (h *Roles) getModerators(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, entries))
 }
 
-// postModerator answers POST /moderators with the entry of the name. Other nodes follow within a second.
+// postModerator gives or removes a role, and answers with the user's entry. Other nodes learn of it within a second.
 func (h *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
 	var request board.RoleRequest
 	if err := httpjson.Read(w, r, staff.BodyBytesMax, &request); err != nil {
@@ -68,7 +68,8 @@ func (h *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
 // It leaves any other name as it is, because that may be older than the rules.
 func (h *Roles) nameForRole(ctx context.Context, typed board.UserID) (board.UserID, error) {
 	owner, _ := h.Registry.Directory.Owner(ctx, board.Name(typed))
-	if owner.ID != "" {
+	hasEntry := owner.ID != ""
+	if hasEntry {
 		return typed, nil
 	}
 	name, err := names.Choose(string(typed))
@@ -83,8 +84,8 @@ func (h *Roles) checkRequest(r *http.Request, request *board.RoleRequest) error 
 	if request.ExpiresMs != 0 && !staff.InFuture(request.ExpiresMs) {
 		return staff.BadRequestf("expires_ms must be in the future. Leave it out for a role that never expires")
 	}
-	if request.NewLink {
-		return checkNoHost(r, h.Registry, string(request.Name))
+	if request.NewLink { // that ends the old link
+		return checkTargetsNoHost(r, h.Registry, string(request.Name))
 	}
 	return checkNotSelf(r, h.Registry, string(request.Name))
 }

@@ -2,5 +2,8 @@
 // settings refer to, and end one event to begin the next.
 //
 // The plan is the list of changes of the settings that are scheduled for later. An attachment is a stored file: the
-// rules, the links or the logo. Begin with Settings.putSettings in settings.go.
+// rules, the links or the logo. A frozen board takes no placements: it is either paused, which a moderator
+// may end, or closed, which only a host or an operator may end.
+//
+// Begin with Settings.putSettings in settings.go.
 package setup

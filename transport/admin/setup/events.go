@@ -84,7 +84,7 @@ func (h *Events) postNextEvent(w http.ResponseWriter, r *http.Request) error {
 	}
 	job, err := h.Moderation.EndEvent(r.Context(), body.Ends, body.By, body.Why)
 	if errors.Is(err, board.ErrConflict) {
-		return conflict(r.Context(), h.Board, h.Names)
+		return outdatedSettings(r.Context(), h.Board, h.Names)
 	}
 	if err != nil {
 		return err

@@ -55,8 +55,8 @@ func (h *Settings) getHistory(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, history)
 }
 
-// putSettings answers PUT /settings with the new record. An outdated base gets 409 with the newest record.
-// Invalid settings get 422 with every fault.
+// putSettings answers PUT /settings with the new record. A change that was made from an older version gets 409
+// with the newest record. Invalid settings get 422 with every fault.
 func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 	ctx := r.Context()
 	var change settingsChange
@@ -72,7 +72,7 @@ func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if current.Version != *change.Base {
-		return conflict(ctx, h.Board, h.Registry.Directory)
+		return outdatedSettings(ctx, h.Board, h.Registry.Directory)
 	}
 
 	next, err := change.apply(&current.Settings, time.Now().UnixMilli())
@@ -82,8 +82,9 @@ func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 	if err := checkMayOpenOrClose(caller, &current.Settings, &next); err != nil {
 		return err
 	}
-	mayReopen := isClosed(&current.Settings) && (!isClosed(&next) || len(change.PlanAdd) > 0)
-	if mayReopen {
+	opensNowOrLater := !isClosed(&next) || len(change.PlanAdd) > 0 // any planned change might open the board
+	if isClosed(&current.Settings) && opensNowOrLater {
+		// The job that clears the last event must have finished, or it would clear new tiles too.
 		if err := h.Moderation.CheckCleared(ctx); err != nil {
 			return err
 		}
@@ -106,7 +107,7 @@ func (h *Settings) putSettings(w http.ResponseWriter, r *http.Request) error {
 // Somebody else may have changed the settings since next was validated.
 func (h *Settings) explainNotStored(ctx context.Context, next *board.Settings, err error) error {
 	if errors.Is(err, board.ErrConflict) {
-		return conflict(ctx, h.Board, h.Registry.Directory)
+		return outdatedSettings(ctx, h.Board, h.Registry.Directory)
 	}
 	newest := h.Board.Settings()
 	if faults := newest.ValidateChange(next); faults != nil {
@@ -115,8 +116,8 @@ func (h *Settings) explainNotStored(ctx context.Context, next *board.Settings, e
 	return err
 }
 
-// conflict returns the problem for a change that was made from outdated settings. It includes the newest ones.
-func conflict(ctx context.Context, live Board, names naming.Directory) error {
+// outdatedSettings returns the problem for a change that was made from an old version. It includes the newest one.
+func outdatedSettings(ctx context.Context, live Board, names naming.Directory) error {
 	outdated := problem.New(problem.Conflict, "")
 	outdated.Newest = new(newestSettings(ctx, live, names))
 	return outdated

@@ -51,7 +51,7 @@ func (c *settingsChange) apply(current *board.Settings, nowMs int64) (board.Sett
 		return board.Settings{}, err
 	}
 	if next.Protected == nil {
-		next.Protected = []board.Rect{}
+		next.Protected = []board.Rect{} // so that JSON has [] and not null
 	}
 	next.Version = current.Version + 1
 	if err := c.applyToPlan(&next, nowMs); err != nil {
@@ -113,10 +113,10 @@ func notPlanned(plan []board.PlannedChange, id string) error {
 	return staff.BadRequestf("there is no change %q. The planned changes are: %s", id, strings.Join(ids, ", "))
 }
 
-// decodeReplacement decodes a request that replaces all settings. Fields that were added after 0.1.0 keep their values
-// when they are left out, because older tools do not know them. To reset one, a request must name it.
+// decodeReplacement decodes a request that replaces all settings. Fields that were added after release 0.1.0 keep their
+// values when they are left out, because older tools do not know them. To reset one, a request must name it.
 func decodeReplacement(current *board.Settings, encoded []byte) (board.Settings, error) {
-	next := current.KeptIfOmitted()
+	next := current.KeptIfOmitted() // has only those newer fields
 	if err := httpjson.DecodeStrict(encoded, &next); err != nil {
 		return next, err
 	}

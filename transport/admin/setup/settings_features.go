@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// useFeatures tells the registry which features the next settings use. It refuses one that an older node would ignore.
+// useFeatures records in the registry which features of newer releases the next settings use. From then on, older
+// releases cannot open the board. It refuses a feature that an older node of the cluster would ignore.
 // Planned changes count too, because nothing can refuse them when they are due.
 func (h *Settings) useFeatures(ctx context.Context, current, next *board.Settings) error {
 	if next.SavesTurns() || slices.ContainsFunc(next.Plan, savesTurns) {
@@ -22,7 +23,8 @@ func (h *Settings) useFeatures(ctx context.Context, current, next *board.Setting
 			return err
 		}
 	}
-	if captchaUses(next) > captchaUses(current) {
+	turnsCaptchaOn := captchaUses(next) > captchaUses(current)
+	if turnsCaptchaOn {
 		if err := h.useCaptcha(ctx); err != nil {
 			return err
 		}
@@ -33,7 +35,7 @@ func (h *Settings) useFeatures(ctx context.Context, current, next *board.Setting
 	return nil
 }
 
-// useCaptcha also refuses a captcha without keys, which would keep all newcomers out.
+// useCaptcha records the use of captchas. It refuses a captcha without keys, which would keep all newcomers out.
 func (h *Settings) useCaptcha(ctx context.Context) error {
 	if !h.Auth.Captcha.HasKeys() {
 		return problem.New(problem.Refused,

@@ -17,7 +17,7 @@ import (
 
 const (
 	// uploadTimeout is how long a file may take to arrive and be stored, since phones upload slowly.
-	// Then the request fails.
+	// A request that takes longer fails.
 	uploadTimeout = 50 * time.Second
 	// paletteFileBytesMax is the size of the largest palette file. A larger one is refused.
 	paletteFileBytesMax = 1 << 20
@@ -99,7 +99,7 @@ func readUpload(w http.ResponseWriter, r *http.Request, bytesMax int64) ([]byte,
 	if r.ContentLength > bytesMax {
 		return nil, tooLarge
 	}
-	// If this fails, the server's shorter timeout applies.
+	// Allow a slow upload. If the deadline cannot be set, the server's shorter one applies.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout))
 	file, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bytesMax))
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {

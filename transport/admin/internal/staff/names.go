@@ -10,7 +10,8 @@ import (
 // The board records users by ID, but the staff sees their current names. If the store fails, an ID stands in for a
 // name. That is safe, because routes accept an ID wherever they accept a name.
 
-// ReplaceIDs puts names in the place of the IDs that visit passes to its Namer.
+// ReplaceIDs replaces user IDs by names, in place. The function visit chooses them: it passes the address of each field
+// with an ID to a method of the Namer, as in n.User(&ban.User).
 func ReplaceIDs(ctx context.Context, names naming.Directory, visit func(naming.Namer)) {
 	_ = naming.Apply(ctx, names, visit) // after an error, some IDs remain
 }
@@ -33,7 +34,8 @@ func ListWithNames[T any](ctx context.Context, names naming.Directory, replace f
 	return named
 }
 
-// NameOf returns the short form of a user's name. It has the type of an ID, because answers show it in the ID's place.
+// NameOf returns a user's current name, cut to the length of an ID. It has the type of an ID, because answers show it
+// in the ID's place.
 func NameOf(ctx context.Context, names naming.Directory, user board.UserID) board.UserID {
 	return WithNames(ctx, names, naming.Namer.User, user)
 }

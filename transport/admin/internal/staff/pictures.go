@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// arrivalCopies is how many times its own size a file takes in memory while it arrives as base64 in JSON.
-const arrivalCopies = 8
+// memoryPerFileByte is how many bytes of memory each byte of a file takes while it arrives as base64 in JSON.
+const memoryPerFileByte = 8
 
 // PictureGate keeps logos and stamps within the node's memory limit. It admits one picture at a time.
 type PictureGate struct {
@@ -23,7 +23,7 @@ type PictureGate struct {
 	decoding sync.Mutex // held while a picture is in memory
 }
 
-// Admit waits until no other picture is in memory, and returns what the caller's picture may take.
+// Admit waits until no other picture is in memory, and returns the memory that the caller's picture may take.
 // The caller must call Release.
 func (g *PictureGate) Admit() PictureBudget {
 	g.decoding.Lock()
@@ -38,7 +38,7 @@ func (g *PictureGate) TryAdmit() (PictureBudget, bool) {
 	return PictureBudget{gate: g, bytes: g.Memory.PictureBytes()}, true
 }
 
-// Release frees the memory of a picture before it admits the next one. Otherwise the heap would grow to hold both.
+// Release admits the next picture. It first frees the memory of this one, or the heap would grow to hold both.
 func (g *PictureGate) Release() {
 	debug.FreeOSMemory()
 	g.decoding.Unlock()
@@ -60,7 +60,7 @@ type PictureBudget struct {
 
 // FileBytesMax returns the size of the largest file that the node can receive.
 func (b PictureBudget) FileBytesMax() int64 {
-	return min(board.PictureBytesMax, b.bytes/arrivalCopies)
+	return min(board.PictureBytesMax, b.bytes/memoryPerFileByte)
 }
 
 // Check refuses a picture that would exceed the budget when it is decoded. It reads only the file's header.

@@ -13,7 +13,8 @@ import (
 // CheckOutranks refuses to act on a user whose role is at least as high as the caller's.
 func CheckOutranks(r *http.Request, registry *people.Service, user board.UserID) error {
 	role := registry.Roles.Of(user)
-	if route.RoleOf(role) < route.CallerOf(r).Role {
+	callerOutranks := route.CallerOf(r).Role > route.RoleOf(role)
+	if callerOutranks {
 		return nil
 	}
 	name := NameOf(r.Context(), registry.Directory, user)

@@ -20,7 +20,8 @@ import (
 const BodyBytesMax = 256 * 1024
 
 const (
-	// SearchTimeout bounds a request at the desk that reads the history of a rectangle, or all users. Then it fails.
+	// SearchTimeout bounds a slow request at the desk, such as one that reads all users or the history of a rectangle.
+	// A request that takes longer fails.
 	SearchTimeout = 30 * time.Second
 	// LookupTimeout bounds a lookup that a request can do without. The request then continues without the result.
 	LookupTimeout = time.Second
@@ -38,7 +39,8 @@ type Change interface {
 	check(r *http.Request) error
 }
 
-// ReadChange decodes the request into body, checks its author and reason, and sets the author as AuthorshipOf does.
+// ReadChange decodes the request into body, and checks its author and reason. Afterwards, By is the author to record:
+// the name that an operator has given, or the ID of anybody else.
 func ReadChange(w http.ResponseWriter, r *http.Request, body Change) error {
 	return ReadLargeChange(w, r, BodyBytesMax, body)
 }

@@ -20,7 +20,7 @@ const (
 	similarNamesMax = 10 * suggestionsMax
 )
 
-// Guess takes a name that the board does not know. If it is the short name of just one anonymous user, such as
+// Guess takes a name that the board does not know. If it is the abbreviation of just one anonymous user, such as
 // "anon xk67", Guess returns that user. Otherwise the error wraps board.ErrRefused, and suggests names.
 func (f *UserFinder) Guess(ctx context.Context, name board.Name) (board.UserID, error) {
 	similar := newSimilarNames(name)
@@ -29,7 +29,7 @@ func (f *UserFinder) Guess(ctx context.Context, name board.Name) (board.UserID, 
 		return "", err
 	}
 	if len(anonymous) == 1 {
-		return anonymous[0].Short(), nil
+		return anonymous[0].Short(), nil // converts it back to an ID
 	}
 	if len(anonymous) > 1 {
 		return "", f.suggest(ctx, name, anonymous)
@@ -39,13 +39,13 @@ func (f *UserFinder) Guess(ctx context.Context, name board.Name) (board.UserID, 
 }
 
 // scanUsers reads the IDs of the users that the board has seen, and offers them to similar.
-// It returns the anonymous users who have name as their short name.
+// It returns the IDs of the anonymous users whose abbreviation is name.
 func (f *UserFinder) scanUsers(ctx context.Context, name board.Name, similar *similarNames) ([]board.Name, error) {
-	prefix, isShortName := names.AnonymousPrefixOf(string(name))
+	prefix, isAbbreviation := names.AnonymousPrefixOf(string(name))
 	var anonymous []board.Name
 	visit := func(user board.UserID) (enough bool) {
 		id := board.Name(user)
-		if isShortName && strings.HasPrefix(string(id), prefix) && !slices.Contains(anonymous, id) {
+		if isAbbreviation && strings.HasPrefix(string(id), prefix) && !slices.Contains(anonymous, id) {
 			anonymous = append(anonymous, id)
 		}
 		if !f.Registry.Directory.IsErasedName(user, id) {
@@ -53,7 +53,8 @@ func (f *UserFinder) scanUsers(ctx context.Context, name board.Name, similar *si
 		}
 		return len(anonymous) >= suggestionsMax
 	}
-	_, err := f.Users.FindUsers(ctx, visit, 1) // with a limit of 1, the scan ends when visit returns true
+	const matchesMax = 1 // FindUsers takes true for a match, so the scan ends when visit has enough
+	_, err := f.Users.FindUsers(ctx, visit, matchesMax)
 	return anonymous, err
 }
 
@@ -61,17 +62,23 @@ func (f *UserFinder) scanUsers(ctx context.Context, name board.Name, similar *si
 func (f *UserFinder) scanRegistry(ctx context.Context, name board.Name, similar *similarNames) {
 	ctx, cancel := context.WithTimeout(ctx, LookupTimeout)
 	defer cancel()
-	visit := func(entry *board.NameEntry) (matches bool) {
-		if entry.User != "" {
+	offer := func(entry *board.NameEntry) {
+		if entry.User != "" { // an invite may have no user yet
 			similar.offer(entry.FullName())
 		}
-		return false // so the search reads all entries
 	}
 	lookalikes, _ := f.Registry.Directory.Like(ctx, name) // first, because the search may time out
 	for i := range lookalikes {
-		visit(&lookalikes[i])
+		offer(&lookalikes[i])
 	}
-	_, _, _ = f.Registry.Directory.Search(ctx, visit, "", 1)
+
+	// The search serves only to visit entries. None matches, so its page never fills.
+	const firstPage, pageSize = "", 1
+	visit := func(entry *board.NameEntry) (matches bool) {
+		offer(entry)
+		return false
+	}
+	_, _, _ = f.Registry.Directory.Search(ctx, visit, firstPage, pageSize)
 }
 
 // suggest returns the refusal of an unknown name, with the current names of the candidates.
@@ -81,7 +88,7 @@ func (f *UserFinder) suggest(ctx context.Context, name board.Name, candidates []
 	}
 	var quoted []string
 	for _, candidate := range candidates {
-		current := NameOf(ctx, f.Registry.Directory, candidate.Short()) // an ID may be a former name
+		current := NameOf(ctx, f.Registry.Directory, candidate.Short()) // the user may have been renamed
 		quoted = append(quoted, fmt.Sprintf("%q", current))
 	}
 	slices.Sort(quoted)
@@ -92,18 +99,19 @@ func (f *UserFinder) suggest(ctx context.Context, name board.Name, candidates []
 // similarNames collects the names that are most similar to a typed one.
 type similarNames struct {
 	typed      board.Name
-	lookalikes *names.Index       // holds only typed
+	typedIndex *names.Index       // holds only the typed name; tells whether another looks like it
 	distance   map[board.Name]int // of each collected name from typed
 }
 
 func newSimilarNames(typed board.Name) *similarNames {
-	return &similarNames{typed: typed, lookalikes: names.NewIndex(typed), distance: map[board.Name]int{}}
+	return &similarNames{typed: typed, typedIndex: names.NewIndex(typed), distance: map[board.Name]int{}}
 }
 
 // offer collects a name if it is similar.
 func (s *similarNames) offer(other board.Name) {
 	distance := spelling.Difference(string(s.typed), string(other))
-	if len(s.lookalikes.Like(other)) > 0 {
+	looksTheSame := len(s.typedIndex.Like(other)) > 0
+	if looksTheSame {
 		distance = 0
 	}
 	if distance < 0 { // the names are unrelated

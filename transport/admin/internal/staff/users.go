@@ -33,11 +33,11 @@ type UserFinder struct {
 type Match struct {
 	Name  board.Name
 	User  board.UserID // "" if the name can belong to nobody, such as an erased one
-	Known bool         // the board has seen the user
+	Known bool         // the board has seen the user, or the registry knows them
 }
 
-// Resolve returns a user whom the board has seen. It also accepts the short name of an anonymous user, if that is
-// unique. An unknown name is probably a typo, so the error suggests similar names.
+// Resolve returns a known user. It also accepts the abbreviation of an anonymous user, if that is unique.
+// An unknown name is probably a typo, so the error suggests similar names.
 func (f *UserFinder) Resolve(ctx context.Context, text string) (board.UserID, error) {
 	match, err := f.lookUpTyped(ctx, text)
 	if err != nil || match.Known {
@@ -74,25 +74,26 @@ func (f *UserFinder) lookUpTyped(ctx context.Context, text string) (Match, error
 // LookUp finds the user for exactly this name.
 func (f *UserFinder) LookUp(ctx context.Context, name board.Name) (Match, error) {
 	nobody := Match{Name: name}
-	// A user without an entry in the registry has only the field User.
-	owner, err := f.Registry.Directory.Owner(ctx, name)
+	// Owner also names the user when it returns an error for a missing or revoked entry, so that error comes last.
+	// If the registry has no user with this name, Owner takes the name for an ID.
+	owner, ownerErr := f.Registry.Directory.Owner(ctx, name)
 	if f.Registry.Directory.IsErasedName(owner.User, name) {
 		return nobody, nil
 	}
 	hasEntry := owner.ID != ""
 	hasOtherName := owner.User != "" && owner.FullName() != name
-	if hasEntry || hasOtherName || f.Registry.Reports.HasReported(owner.User) {
+	if hasEntry || hasOtherName || f.Registry.Reports.HasReported(owner.User) { // a reporter may have no tile
 		return Match{Name: name, User: owner.User, Known: true}, nil
 	}
 	if owner.User != "" {
 		seen, err := f.Users.KnownUser(ctx, owner.User)
-		hasOtherID := owner.User != name.Short() // only the registry can have given them this name
-		return Match{Name: name, User: owner.User, Known: seen || hasOtherID}, err
+		namedByRegistry := owner.User != name.Short() // the name is not the user's ID
+		return Match{Name: name, User: owner.User, Known: seen || namedByRegistry}, err
 	}
-	if errors.Is(err, board.ErrEntryUnknown) {
+	if errors.Is(ownerErr, board.ErrEntryUnknown) {
 		return nobody, nil
 	}
-	return nobody, err
+	return nobody, ownerErr
 }
 
 // ResolvePainter is Resolve for a text from a list of painters. It also accepts the ID of somebody who was erased a
@@ -115,19 +116,19 @@ func (f *UserFinder) ResolveExactPainters(ctx context.Context, texts []string) (
 	}
 	users := make([]board.UserID, len(texts))
 	errs := make([]error, len(texts))
-	lookups, untilFailure := errgroup.WithContext(ctx)
+	lookups, groupCtx := errgroup.WithContext(ctx)
 	lookups.SetLimit(lookupsAtOnce)
 	for i, text := range texts {
-		if untilFailure.Err() != nil {
+		if groupCtx.Err() != nil { // a lookup has failed, or the request has ended
 			break
 		}
 		lookups.Go(func() error {
-			// A failure does not cancel the running lookups, because one of them may have an earlier bad name.
+			// Use ctx, so that a failure cancels no running lookup. One of them may have an earlier bad name.
 			users[i], errs[i] = f.resolveExactPainter(ctx, text)
 			return errs[i]
 		})
 	}
-	_ = lookups.Wait() // errs has its error
+	_ = lookups.Wait() // errs has all errors, in the order of the texts
 	if firstErr := cmp.Or(errs...); firstErr != nil {
 		return nil, firstErr
 	}
