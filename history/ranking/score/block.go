@@ -3,7 +3,6 @@ package score
 import (
 	"cmp"
 	"slices"
-	"sort"
 
 	"github.com/placed-board/placed/board"
 )
@@ -11,42 +10,35 @@ import (
 // tile is the position of a tile in its block, row by row.
 type tile uint16
 
-func tileAt(p board.Point) tile {
-	return tile(p.Y%board.BlockSize*board.BlockSize + p.X%board.BlockSize)
+func tileAt(at board.Point) tile {
+	row, column := at.Y%board.BlockSize, at.X%board.BlockSize
+	return tile(row*board.BlockSize + column)
 }
 
-// block holds the counts of one block. Its fields are exported for saving.
+// block holds the tiles and the recent placements of one block. Its fields are exported for saving.
 type block struct {
 	ID      board.BlockID
-	Painted []painting // sorted by tile. It lists only painted tiles, so a large, sparse board needs little memory
-	Recent  []placing  // sorted by time. It has at least the hour before the newest placement
+	Painted []paintedTile     // sorted by tile. It lists only painted tiles, so a sparse board needs little memory
+	Recent  []recentPlacement // sorted by time. It has at least the hour before the board's newest placement
 }
 
-// painting says who gave a tile its colour.
-type painting struct {
+// paintedTile says who gave a tile its colour.
+type paintedTile struct {
 	Owner  number
-	LowMs  uint32 // the low bits of the time. They suffice to find a recent placement
+	LowMs  uint32 // the low 32 bits of the placement's time. They are enough to find it in block.Recent
 	Tile   tile
 	Colour board.Colour
 }
 
-// placing is a player's placement.
-type placing struct {
-	AtMs   int64
-	Player number
-	Tile   tile
-	Hidden bool
-	Stands bool // it gave the tile its colour
-}
-
-// painting returns the tile as a placement leaves it.
-func (p *Placement) painting(author number) painting {
-	if p.Cleared { // the clear may have no record on this tile
-		return painting{Tile: tileAt(p.At)}
+// asPainted returns the tile as a placement leaves it.
+func (p *Placement) asPainted(author number) paintedTile {
+	if p.Cleared { // the journal may have no record of the clear on this tile, so it is applied here
+		return paintedTile{Tile: tileAt(p.At)}
 	}
-	return painting{Owner: author, LowMs: uint32(p.AtMs), Tile: tileAt(p.At), Colour: p.Colour}
+	return paintedTile{Owner: author, LowMs: uint32(p.AtMs), Tile: tileAt(p.At), Colour: p.Colour}
 }
 
+// block returns the block with an ID, which it adds if necessary.
 func (c *Counts) block(id board.BlockID) *block {
 	if c.blocks[id] == nil {
 		c.blocks[id] = &block{ID: id}
@@ -59,11 +51,13 @@ func (b *block) point(t tile) board.Point {
 	return board.Point{X: origin.X + int(t)%board.BlockSize, Y: origin.Y + int(t)/board.BlockSize}
 }
 
+// search returns the index at which Painted has a tile, or would have it.
 func (b *block) search(t tile) (i int, listed bool) {
-	if len(b.Painted) == board.BlockSize*board.BlockSize {
+	allPainted := len(b.Painted) == board.BlockSize*board.BlockSize
+	if allPainted {
 		return int(t), true
 	}
-	return slices.BinarySearchFunc(b.Painted, t, func(p painting, t tile) int { return cmp.Compare(p.Tile, t) })
+	return slices.BinarySearchFunc(b.Painted, t, func(p paintedTile, t tile) int { return cmp.Compare(p.Tile, t) })
 }
 
 func (b *block) colourOf(t tile) board.Colour {
@@ -74,86 +68,40 @@ func (b *block) colourOf(t tile) board.Colour {
 }
 
 // paint gives a tile a new owner and colour.
-func (c *Counts) paint(b *block, p painting) {
-	i, listed := b.search(p.Tile)
+func (c *Counts) paint(b *block, painted paintedTile) {
+	i, listed := b.search(painted.Tile)
 	switch {
 	case listed:
-		c.setStanding(b, b.Painted[i], false)
-		b.Painted[i] = p
-	case p.Colour != 0 || p.Owner != nobody:
-		b.Painted = slices.Insert(b.Painted, i, p)
+		c.countOwner(b, b.Painted[i], -1)
+		b.Painted[i] = painted
+	case painted.Colour != 0 || painted.Owner != nobody:
+		b.Painted = slices.Insert(b.Painted, i, painted)
 	}
-	c.setStanding(b, p, true)
+	c.countOwner(b, painted, +1)
 }
 
-// setStanding gives a tile to its owner, or takes it from them.
-func (c *Counts) setStanding(b *block, p painting, stands bool) {
-	if p.Owner == nobody {
+// countOwner makes a tile stand for its owner if change is +1. It takes the tile from them if change is -1.
+func (c *Counts) countOwner(b *block, painted paintedTile, change int32) {
+	if painted.Owner == nobody {
 		return
 	}
-	atMs := c.newestMs - int64(uint32(c.newestMs)-p.LowMs)
-	recent := b.findRecent(atMs, p.Tile, func(q *placing) bool {
-		return q.Player == p.Owner && q.Stands != stands && (q.Stands || !q.Hidden)
+	ageMs := uint32(c.newestMs) - painted.LowMs // correct for up to 49 days, and only the last hour matters
+	atMs := c.newestMs - int64(ageMs)
+	gains := change > 0
+	recent := b.findRecent(atMs, painted.Tile, func(p *recentPlacement) bool {
+		if gains {
+			return p.Player == painted.Owner && !p.Stands && !p.Hidden
+		}
+		return p.Player == painted.Owner && p.Stands
 	})
 	if recent != nil {
-		recent.Stands = stands
+		recent.Stands = gains
 	}
-	if !c.bounds.Contains(b.point(p.Tile)) {
+	if !c.bounds.Contains(b.point(painted.Tile)) {
 		return
 	}
-	change := int32(-1)
-	if stands {
-		change = 1
-	}
-	c.credit(standing, p.Owner, change)
+	c.credit(standing, painted.Owner, change)
 	if recent != nil && atMs > c.hourStartMs {
-		c.credit(hourStanding, p.Owner, change)
-	}
-}
-
-// after returns the index of the first recent placement after a time.
-func (b *block) after(atMs int64) int {
-	return sort.Search(len(b.Recent), func(i int) bool { return b.Recent[i].AtMs > atMs })
-}
-
-// findRecent returns a matching recent placement with a given time and tile, or nil.
-func (b *block) findRecent(atMs int64, t tile, matches func(*placing) bool) *placing {
-	for i := b.after(atMs) - 1; i >= 0 && b.Recent[i].AtMs == atMs; i-- {
-		if p := &b.Recent[i]; p.Tile == t && matches(p) {
-			return p
-		}
-	}
-	return nil
-}
-
-// addRecent keeps a placement if it is recent.
-func (c *Counts) addRecent(b *block, p placing) {
-	if c.dropOld(b); p.AtMs > c.newestMs-hourMs {
-		b.Recent = slices.Insert(b.Recent, b.after(p.AtMs), p)
-		c.countRecent(b, &p, 1)
-	}
-}
-
-// dropOld drops the placements that can never be in the last hour again.
-func (c *Counts) dropOld(b *block) {
-	for len(b.Recent) > 0 && b.Recent[0].AtMs <= c.newestMs-hourMs {
-		c.countRecent(b, &b.Recent[0], -1)
-		b.Recent = b.Recent[1:]
-	}
-	if len(b.Recent) == 0 {
-		b.Recent = nil // frees the array
-	}
-}
-
-// countRecent counts a placement if it is in the last hour. With the change -1, it takes it back.
-func (c *Counts) countRecent(b *block, p *placing, change int32) {
-	if p.AtMs <= c.hourStartMs {
-		return
-	}
-	if !p.Hidden {
-		c.credit(hourPlaced, p.Player, change)
-	}
-	if p.Stands && c.bounds.Contains(b.point(p.Tile)) {
-		c.credit(hourStanding, p.Player, change)
+		c.credit(hourStanding, painted.Owner, change)
 	}
 }

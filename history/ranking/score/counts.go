@@ -1,7 +1,3 @@
-// Package score counts the tiles of players and groups, and ranks them. It reads no store and no clock; ranking.Ranker does.
-//
-// Begin reading at Counts. Each change updates the scores, the ranks and the top lists in place.
-// Players and tiles are kept in arrays without pointers, which the garbage collector need not scan.
 package score
 
 import (
@@ -11,7 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// hourMs is the length of the short period.
+// hourMs is the length of the last hour.
 const hourMs = 3600 * 1000
 
 // Counts holds the rankings of one event. Top, Own and Tiles are safe for concurrent use.
@@ -26,7 +22,7 @@ type Counts struct {
 
 	// From the last Moment.
 	atMs        int64
-	hourStartMs int64 // the recent placements after this time count for the last hour
+	hourStartMs int64 // the placements after this time count for the last hour
 	bounds      board.Rect
 	groupNames  map[number]board.Name // of the groups that are shown
 }
@@ -34,12 +30,15 @@ type Counts struct {
 // New returns empty counts. They rank correctly from the first call of SetMoment on.
 func New() *Counts {
 	return &Counts{
-		players: newContestants(), groups: newContestants(),
-		blocks: map[board.BlockID]*block{}, hourStartMs: math.MaxInt64, groupNames: map[number]board.Name{},
+		players:     newContestants(),
+		groups:      newContestants(),
+		blocks:      map[board.BlockID]*block{},
+		hourStartMs: math.MaxInt64,
+		groupNames:  map[number]board.Name{},
 	}
 }
 
-// Placement is a placement of the current event, with what the jobs have made of it.
+// Placement is a placement of the current event, with what moderators have done to it.
 type Placement struct {
 	At      board.Point
 	AtMs    int64
@@ -54,116 +53,77 @@ type Placement struct {
 func (c *Counts) Add(p Placement) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	b, author := c.block(p.At.Block()), nobody
+	b := c.block(p.At.Block())
+	author := nobody
 	if p.User != "" {
 		author = c.players.ids.add(string(p.User))
 		c.newestMs = max(c.newestMs, p.AtMs)
-		c.addRecent(b, placing{AtMs: p.AtMs, Player: author, Tile: tileAt(p.At), Hidden: p.Hidden})
+		c.addRecent(b, p.asRecent(author))
 	}
 	if p.Hidden {
 		return
 	}
-	c.credit(placed, author, 1)
+	c.credit(placed, author, +1)
 	if p.Cleared || author == nobody || b.colourOf(tileAt(p.At)) != p.Colour {
-		c.paint(b, p.painting(author))
+		c.paint(b, p.asPainted(author))
 	}
 }
 
-// credit changes a count of a player and of their group.
+// credit adds a change to one measure of a player, and of their group.
 func (c *Counts) credit(m measure, player number, change int32) {
-	if player != nobody && c.players.add(m, player, change) {
-		if group := c.follows.get(player); group != nobody {
-			c.groups.add(m, group, change)
-		}
+	if player == nobody {
+		return
+	}
+	ranked := c.players.add(m, player, change)
+	group := c.follows.get(player)
+	if ranked && group != nobody {
+		c.groups.add(m, group, change)
 	}
 }
 
 // Empty reports whether no player has placed a tile.
 func (c *Counts) Empty() bool { return c.newestMs == 0 }
 
-// Correction collects what new jobs have changed in one block. Nothing changes before Apply, so a failed recount can be repeated.
-type Correction struct {
-	counts   *Counts
-	block    board.BlockID
-	placings []placing
-	tiles    []painting
-}
-
-// Correct begins a correction.
-func (c *Counts) Correct(b board.BlockID) *Correction { return &Correction{counts: c, block: b} }
-
-// Toggle notes that a placement that was added is now hidden, or public again.
-func (x *Correction) Toggle(p Placement) {
-	if p.User != "" {
-		author := x.counts.players.ids.find(string(p.User))
-		x.placings = append(x.placings, placing{AtMs: p.AtMs, Player: author, Tile: tileAt(p.At), Hidden: p.Hidden})
-	}
-}
-
-// Repaint notes which placement has given a tile its public colour. For an empty tile, set only At.
-func (x *Correction) Repaint(p Placement) {
-	x.tiles = append(x.tiles, p.painting(x.counts.players.ids.find(string(p.User))))
-}
-
-// Apply makes the changes.
-func (x *Correction) Apply() {
-	c := x.counts
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	b := c.block(x.block)
-	for _, p := range x.placings {
-		change := int32(1)
-		if p.Hidden {
-			change = -1
-		}
-		c.credit(placed, p.Player, change)
-		if old := b.findRecent(p.AtMs, p.Tile, func(q *placing) bool { return q.Player == p.Player && q.Hidden != p.Hidden }); old != nil {
-			c.countRecent(b, old, -1)
-			old.Hidden = p.Hidden
-			c.countRecent(b, old, 1)
-		}
-	}
-	for _, p := range x.tiles {
-		c.paint(b, p)
-	}
-}
-
 // Follow makes a player's tiles count for a group, or for none if id is "".
 func (c *Counts) Follow(user board.UserID, id board.GroupID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	player := c.players.ids.add(string(user))
-	c.creditGroup(player, -1)
 	group := nobody
 	if id != "" {
-		group = c.group(id)
+		group = c.groupNumber(id)
 	}
+	c.creditGroup(player, -1)
 	c.follows.set(player, group)
-	c.creditGroup(player, 1)
+	c.creditGroup(player, +1)
 }
 
 // ForgetFollows makes all players leave their groups.
 func (c *Counts) ForgetFollows() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.groups, c.follows, c.groupNames = newContestants(), nil, map[number]board.Name{}
+	c.groups = newContestants()
+	c.follows = nil
+	c.groupNames = map[number]board.Name{}
 }
 
-// group returns the number of a group. A new one is excluded until a Moment shows it.
-func (c *Counts) group(id board.GroupID) number {
+// groupNumber returns the number of a group. A new group is excluded until a Moment shows it.
+func (c *Counts) groupNumber(id board.GroupID) number {
 	group := c.groups.ids.find(string(id))
 	if group == nobody {
 		group = c.groups.ids.add(string(id))
-		c.groups.exclude(group, true)
+		c.groups.exclude(group)
 	}
 	return group
 }
 
-// creditGroup adds a player's tiles to their group. With the sign -1, it subtracts them.
+// creditGroup adds all of a player's tiles to their group if sign is +1. It subtracts them if sign is -1.
 func (c *Counts) creditGroup(player number, sign int32) {
-	if group := c.follows.get(player); group != nobody {
-		for m := range measures {
-			c.groups.add(m, group, sign*c.players.tiles(m, player))
-		}
+	group := c.follows.get(player)
+	if group == nobody {
+		return
+	}
+	for m := range measures {
+		c.groups.add(m, group, sign*c.players.tiles(m, player))
 	}
 }

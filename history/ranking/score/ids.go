@@ -17,35 +17,39 @@ type number uint32
 const nobody number = 0
 
 const (
-	// pageLength is how many numbers share a page. Arrays grow page by page, so they are never copied as a whole.
-	pageLength = 4096
-	// indexParts is the number of hash tables for IDs. Each grows by itself, so growing takes only milliseconds.
-	indexParts = 256
+	// tableCount is the number of hash tables for IDs. Each grows by itself, so growing takes only milliseconds.
+	tableCount = 256
+	// slotsMin is the size of the smallest hash table.
+	slotsMin = 4
 	// keyBytes is the size of the buffers for one ID. A longer ID costs an allocation.
 	keyBytes = 64
 )
 
 // A key is the form in which an ID is kept. Its first byte says what follows.
 const (
-	plainKey     = 0 // the ID
-	generatedKey = 1 // the random bytes of a generated ID, which are half as long
+	plainKey     = 0 // the ID itself
+	generatedKey = 1 // the random bytes of a generated ID such as "anon-4fpc…", which take half the space
 )
 
 var (
-	seed            = maphash.MakeSeed()
+	hashSeed = maphash.MakeSeed()
+	// generatedDigits is the encoding of the random bytes in a generated ID.
 	generatedDigits = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 )
 
 // appendKey appends the key of an ID.
 func appendKey(b []byte, id string) []byte {
-	digits, generated := strings.CutPrefix(id, names.AnonymousPrefix)
-	if generated && len(digits) == generatedDigits.EncodedLen(names.GeneratedIDBytes) {
+	digits, hasPrefix := strings.CutPrefix(id, names.AnonymousPrefix)
+	if hasPrefix && len(digits) == generatedDigits.EncodedLen(names.GeneratedIDBytes) {
 		var random [names.GeneratedIDBytes]byte
-		if n, err := generatedDigits.Decode(random[:], []byte(digits)); err == nil && n == len(random) {
-			return append(append(b, generatedKey), random[:]...)
+		n, err := generatedDigits.Decode(random[:], []byte(digits))
+		if err == nil && n == len(random) {
+			b = append(b, generatedKey)
+			return append(b, random[:]...)
 		}
 	}
-	return append(append(b, plainKey), id...)
+	b = append(b, plainKey)
+	return append(b, id...)
 }
 
 // appendID appends the ID of a key.
@@ -53,30 +57,39 @@ func appendID(b, key []byte) []byte {
 	if key[0] == plainKey {
 		return append(b, key[1:]...)
 	}
-	return generatedDigits.AppendEncode(append(b, names.AnonymousPrefix...), key[1:])
+	b = append(b, names.AnonymousPrefix...)
+	return generatedDigits.AppendEncode(b, key[1:])
 }
 
-// ids numbers players or groups. A generated ID takes about 22 bytes; a map of strings would take three times as much.
+// ids gives players or groups their numbers, and translates in both directions.
+// A generated ID takes about 22 bytes here. A map of strings would take three times as much.
 type ids struct {
-	count int
-	pages []idPage
-	index [indexParts]indexPart
+	count  int
+	pages  []idPage              // from numbers to keys
+	tables [tableCount]hashTable // from keys to numbers
 }
 
-// idPage holds the keys of up to pageLength numbers.
+// idPage holds the keys of up to pageLength numbers. Its fields are exported for saving.
 type idPage struct {
 	Keys []byte   // one after the other
 	Ends []uint32 // where each key ends
 }
 
-// indexPart is a hash table with linear probing. It is at most three quarters full, and its length is a power of two.
-type indexPart struct {
-	slots []number
+// hashTable uses linear probing. It is at most three quarters full, and its length is a power of two.
+type hashTable struct {
+	slots []number // nobody marks a free one
 	used  int
 }
 
+// slot returns the slot at an index, which wraps around at the end of the table.
+func (t *hashTable) slot(index int) *number { return &t.slots[index&(len(t.slots)-1)] }
+
+// overfull reports whether this many entries would fill more than three quarters of this many slots.
+func overfull(entries, slots int) bool { return 4*entries > 3*slots }
+
 func (s *ids) key(n number) []byte {
-	page, i := &s.pages[(n-1)/pageLength], (n-1)%pageLength
+	page := &s.pages[(n-1)/pageLength]
+	i := (n - 1) % pageLength
 	if i == 0 {
 		return page.Keys[:page.Ends[0]]
 	}
@@ -87,30 +100,36 @@ func (s *ids) id(n number) string { return string(appendID(nil, s.key(n))) }
 
 // compare orders two numbers by their IDs.
 func (s *ids) compare(a, b number) int {
-	var first, second [keyBytes]byte
-	return bytes.Compare(appendID(first[:0], s.key(a)), appendID(second[:0], s.key(b)))
+	var bufferA, bufferB [keyBytes]byte
+	idA := appendID(bufferA[:0], s.key(a))
+	idB := appendID(bufferB[:0], s.key(b))
+	return bytes.Compare(idA, idB)
 }
 
-// locate returns the hash table of a key, and where the search in it begins.
-func (s *ids) locate(key []byte) (part *indexPart, start int) {
-	hash := maphash.Bytes(seed, key)
-	return &s.index[hash%indexParts], int(hash >> 33)
+// locate returns the hash table of a key, and the index at which the search in it begins.
+// The low bits of the hash choose the table, and its highest 31 bits the index.
+func (s *ids) locate(key []byte) (table *hashTable, start int) {
+	hash := maphash.Bytes(hashSeed, key)
+	return &s.tables[hash%tableCount], int(hash >> 33)
 }
 
 // find returns the number of an ID, or nobody.
 func (s *ids) find(id string) number {
 	var buffer [keyBytes]byte
 	key := appendKey(buffer[:0], id)
-	part, i := s.locate(key)
-	for ; part.used > 0; i++ {
-		if n := part.slots[i&(len(part.slots)-1)]; n == nobody || bytes.Equal(s.key(n), key) {
+	table, start := s.locate(key)
+	if table.used == 0 {
+		return nobody
+	}
+	for i := start; ; i++ {
+		n := *table.slot(i)
+		if n == nobody || bytes.Equal(s.key(n), key) {
 			return n
 		}
 	}
-	return nobody
 }
 
-// add returns the number of an ID, which is new if it had none.
+// add returns the number of an ID. An unknown ID gets the next number.
 func (s *ids) add(id string) number {
 	if n := s.find(id); n != nobody {
 		return n
@@ -121,43 +140,51 @@ func (s *ids) add(id string) number {
 	page := &s.pages[len(s.pages)-1]
 	page.Keys = appendKey(page.Keys, id)
 	page.Ends = append(page.Ends, uint32(len(page.Keys)))
-	if len(page.Ends) == pageLength {
-		*page = idPage{slices.Clone(page.Keys), slices.Clone(page.Ends)} // frees the unused capacity
+	if len(page.Ends) == pageLength { // the page is full, so free its unused capacity
+		page.Keys = slices.Clone(page.Keys)
+		page.Ends = slices.Clone(page.Ends)
 	}
 	s.count++
 	s.insert(number(s.count))
 	return number(s.count)
 }
 
-// insert adds a new number to the index.
+// insert adds a number to its hash table.
 func (s *ids) insert(n number) {
-	part, i := s.locate(s.key(n))
-	if 4*(part.used+1) > 3*len(part.slots) {
-		old := part.slots
-		*part = indexPart{slots: make([]number, max(2*len(old), 4))}
-		for _, other := range old {
-			if other != nobody {
-				s.insert(other)
-			}
-		}
+	table, i := s.locate(s.key(n))
+	if overfull(table.used+1, len(table.slots)) {
+		s.grow(table)
 	}
-	mask := len(part.slots) - 1
-	for part.slots[i&mask] != nobody {
+	for *table.slot(i) != nobody {
 		i++
 	}
-	part.slots[i&mask] = n
-	part.used++
+	*table.slot(i) = n
+	table.used++
+}
+
+// grow doubles the size of a hash table.
+func (s *ids) grow(table *hashTable) {
+	old := table.slots
+	*table = hashTable{slots: make([]number, max(2*len(old), slotsMin))}
+	for _, n := range old {
+		if n != nobody {
+			s.insert(n)
+		}
+	}
 }
 
 // load numbers the IDs of saved pages. s must be empty.
 func (s *ids) load(pages []idPage) {
 	s.pages = pages
-	slots := 4
-	for 3*slots < 4*(len(pages)-1)*pageLength/indexParts {
+	// The tables begin near their final size. Growing step by step would take twice as long.
+	fullPages := len(pages) - 1
+	entriesPerTable := fullPages * pageLength / tableCount
+	slots := slotsMin
+	for overfull(entriesPerTable, slots) {
 		slots *= 2
 	}
-	for i := range s.index {
-		s.index[i].slots = make([]number, slots) // growing step by step would take twice as long
+	for i := range s.tables {
+		s.tables[i].slots = make([]number, slots)
 	}
 	for _, page := range pages {
 		for range page.Ends {

@@ -1,17 +1,12 @@
 package score
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/placed-board/placed/board"
-)
+import "github.com/placed-board/placed/board"
 
 // Moment is what rankings depend on besides placements and follows.
 type Moment struct {
 	AtMs   int64
 	Bounds board.Rect // of the board. Tiles outside it do not stand
-	Frozen bool       // the last hour then ends with the last placement
+	Frozen bool       // the board is paused or closed. The last hour then ends with the last placement
 	Banned []board.UserID
 	Groups []Group // those that are shown
 }
@@ -22,47 +17,44 @@ type Group struct {
 	Name board.Name
 }
 
-// SetMoment adjusts the rankings to a moment. Its time grows with the blocks, the bans, the groups and what has changed.
+// SetMoment adjusts the rankings to a moment.
+// Its cost grows with the number of blocks, bans and groups, and with what has changed.
 func (c *Counts) SetMoment(m Moment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.atMs = m.AtMs
 	c.setBounds(m.Bounds)
-	if m.Frozen {
-		c.setHourStart(c.newestMs - hourMs)
-	} else {
-		c.setHourStart(max(m.AtMs, c.newestMs) - hourMs)
+	hourEndMs := c.newestMs
+	if !m.Frozen {
+		hourEndMs = max(m.AtMs, c.newestMs)
 	}
+	c.setHourStart(hourEndMs - hourMs)
 	c.setBanned(m.Banned)
-	clear(c.groupNames)
-	for _, g := range m.Groups {
-		c.groupNames[c.group(g.ID)] = g.Name
-	}
-	for group := number(1); int(group) <= c.groups.ids.count; group++ {
-		_, shown := c.groupNames[group]
-		c.groups.exclude(group, !shown)
-	}
+	c.setShownGroups(m.Groups)
 }
 
-// setBounds recounts the standing tiles of the blocks that a resize changes.
+// setBounds recounts the blocks that a resize changes.
 func (c *Counts) setBounds(bounds board.Rect) {
 	before := c.bounds
 	for _, b := range c.blocks {
-		if rect := b.ID.Rect(); before.Intersect(rect) != bounds.Intersect(rect) {
-			c.bounds = before
-			c.countBlock(b, -1)
-			c.bounds = bounds
-			c.countBlock(b, 1)
+		rect := b.ID.Rect()
+		if before.Intersect(rect) == bounds.Intersect(rect) {
+			continue
 		}
+		// Subtract the block under the old bounds, and add it under the new ones.
+		c.bounds = before
+		c.countBlock(b, -1)
+		c.bounds = bounds
+		c.countBlock(b, +1)
 	}
 	c.bounds = bounds
 }
 
-// countBlock counts a block's standing tiles and its last hour. With the change -1, it takes them back.
+// countBlock adds a block's standing tiles and its last hour if change is +1. It subtracts them if change is -1.
 func (c *Counts) countBlock(b *block, change int32) {
-	for _, p := range b.Painted {
-		if c.bounds.Contains(b.point(p.Tile)) {
-			c.credit(standing, p.Owner, change)
+	for _, painted := range b.Painted {
+		if c.bounds.Contains(b.point(painted.Tile)) {
+			c.credit(standing, painted.Owner, change)
 		}
 	}
 	for i := range b.Recent {
@@ -70,104 +62,58 @@ func (c *Counts) countBlock(b *block, change int32) {
 	}
 }
 
-// setHourStart moves the last hour. It moves back when the board is paused after a quiet time.
+// setHourStart moves the start of the last hour. The placements between the old and the new start leave it.
+// If the board is paused after a quiet time, the start moves back, and they enter it again.
 func (c *Counts) setHourStart(startMs int64) {
 	for _, b := range c.blocks {
 		c.dropOld(b)
 	}
-	earlier, later, change := c.hourStartMs, startMs, int32(-1)
-	if earlier > later {
-		earlier, later, change = later, earlier, 1
+	earlierMs := min(c.hourStartMs, startMs)
+	laterMs := max(c.hourStartMs, startMs)
+	change := int32(-1)
+	if startMs < c.hourStartMs {
+		change = +1
 	}
-	c.hourStartMs = earlier // so that countRecent takes the placements between the two
+	c.hourStartMs = earlierMs // otherwise countRecent would ignore the placements between the two
 	for _, b := range c.blocks {
-		for i, end := b.after(earlier), b.after(later); i < end; i++ {
-			c.countRecent(b, &b.Recent[i], change)
+		between := b.Recent[b.indexAfter(earlierMs):b.indexAfter(laterMs)]
+		for i := range between {
+			c.countRecent(b, &between[i], change)
 		}
 	}
 	c.hourStartMs = startMs
 }
 
+// setBanned excludes these players, and no others. The tiles of an excluded player do not count for their group.
 func (c *Counts) setBanned(users []board.UserID) {
 	banned := make(map[number]bool, len(users))
 	for _, user := range users {
-		banned[c.players.ids.add(string(user))] = true
+		player := c.players.ids.add(string(user))
+		banned[player] = true
+		if !c.players.excluded[player] {
+			c.creditGroup(player, -1)
+			c.players.exclude(player)
+		}
 	}
-	for _, set := range []map[number]bool{banned, c.players.excluded} {
-		for player := range set {
-			if banned[player] != c.players.excluded[player] {
-				c.creditGroup(player, -1)
-				c.players.exclude(player, banned[player])
-				c.creditGroup(player, 1)
-			}
+	for player := range c.players.excluded {
+		if !banned[player] {
+			c.players.include(player)
+			c.creditGroup(player, +1)
 		}
 	}
 }
 
-// Top returns the top lists and the totals. Equals are in the order of their IDs. The caller may change the result.
-func (c *Counts) Top() board.Rankings {
-	c.mu.Lock() // a list may need a refill
-	defer c.mu.Unlock()
-	period := func(standing, placed measure) board.PeriodRankings {
-		all := &c.players.scores[placed]
-		return board.PeriodRankings{Players: all.ranked, Placements: all.total, Standing: c.topLists(standing), Placed: c.topLists(placed)}
+// setShownGroups excludes all groups but these.
+func (c *Counts) setShownGroups(groups []Group) {
+	clear(c.groupNames)
+	for _, group := range groups {
+		c.groupNames[c.groupNumber(group.ID)] = group.Name
 	}
-	return board.Rankings{AtMs: c.atMs, Event: period(standing, placed), Hour: period(hourStanding, hourPlaced)}
-}
-
-func (c *Counts) topLists(m measure) board.TopLists {
-	lists := board.TopLists{Players: []board.RankedPlayer{}, Groups: []board.RankedGroup{}}
-	c.players.top(m, func(player number, score board.Score) {
-		lists.Players = append(lists.Players, board.RankedPlayer{User: board.UserID(c.players.ids.id(player)), Score: score})
-	})
-	c.groups.top(m, func(group number, score board.Score) {
-		id := board.GroupID(c.groups.ids.id(group))
-		lists.Groups = append(lists.Groups, board.RankedGroup{ID: id, Name: c.groupNames[group], Score: score})
-	})
-	return lists
-}
-
-// Own returns the scores of a user and of their group.
-func (c *Counts) Own(user board.UserID) board.OwnRanks {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	player := c.players.ids.find(string(user))
-	own := board.OwnRanks{AtMs: c.atMs}
-	own.Event, own.Hour = c.players.scoresOf(player)
-	group := c.follows.get(player)
-	if name, shown := c.groupNames[group]; shown {
-		own.Group = &board.GroupRanks{ID: board.GroupID(c.groups.ids.id(group)), Name: name}
-		own.Group.Event, own.Group.Hour = c.groups.scoresOf(group)
-	}
-	return own
-}
-
-func (c *contestants) scoresOf(who number) (event, hour board.Scores) {
-	event = board.Scores{Standing: c.score(standing, who), Placed: c.score(placed, who)}
-	hour = board.Scores{Standing: c.score(hourStanding, who), Placed: c.score(hourPlaced, who)}
-	return event, hour
-}
-
-// Tiles returns x and y of a user's standing tiles, or an even sample of board.StandingTilesMax. It searches all painted tiles.
-func (c *Counts) Tiles(user board.UserID) (tiles [][2]int) {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	player := c.players.ids.find(string(user))
-	total, found := int(c.players.tiles(standing, player)), 0
-	for _, id := range slices.Sorted(maps.Keys(c.blocks)) {
-		if found == total {
-			break
-		}
-		b := c.blocks[id]
-		for _, p := range b.Painted {
-			if p.Owner != player || !c.bounds.Contains(b.point(p.Tile)) {
-				continue
-			}
-			if found++; found*board.StandingTilesMax/total > len(tiles) {
-				at := b.point(p.Tile)
-				tiles = append(tiles, [2]int{at.X, at.Y})
-			}
+	for group := number(1); int(group) <= c.groups.ids.count; group++ {
+		if _, shown := c.groupNames[group]; shown {
+			c.groups.include(group)
+		} else {
+			c.groups.exclude(group)
 		}
 	}
-	return tiles
 }

@@ -8,17 +8,20 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 )
 
-// Saved counts are a savedHeader, then its savedPages, then its blocks. They lack the bans, and which groups are shown.
+// Saved counts are a savedHeader, then a savedPage for each page of players, then the blocks.
 // Each is a gob message of its own, so saving and loading need little memory.
+// The bans, and which groups are shown, are not saved. The next Moment brings them.
 
 type savedHeader struct {
-	NewestMs, HourStartMs int64
-	Bounds                board.Rect
-	Pages, Blocks         int
-	Groups                []idPage
+	NewestMs    int64
+	HourStartMs int64
+	Bounds      board.Rect
+	Pages       int // how many follow
+	Blocks      int // how many follow
+	Groups      []idPage
 }
 
-// savedPage is a page of players.
+// savedPage is a page of players. Tiles and Follows have an element for each of them.
 type savedPage struct {
 	IDs     idPage
 	Tiles   [measures][]int32
@@ -36,31 +39,45 @@ func (c *Counts) Size() int {
 
 // Save writes the counts.
 func (c *Counts) Save(out *gob.Encoder) error {
-	pages := c.players.ids.pages
-	header := savedHeader{c.newestMs, c.hourStartMs, c.bounds, len(pages), len(c.blocks), c.groups.ids.pages}
+	header := savedHeader{
+		NewestMs:    c.newestMs,
+		HourStartMs: c.hourStartMs,
+		Bounds:      c.bounds,
+		Pages:       len(c.players.ids.pages),
+		Blocks:      len(c.blocks),
+		Groups:      c.groups.ids.pages,
+	}
 	if err := out.Encode(header); err != nil {
 		return err
 	}
-	var saved savedPage
-	player := nobody
-	for _, page := range pages {
-		saved.IDs, saved.Follows = page, saved.Follows[:0]
+	if err := c.savePlayers(out); err != nil {
+		return err
+	}
+	for _, b := range c.blocks {
+		if err := out.Encode(b); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Counts) savePlayers(out *gob.Encoder) error {
+	var saved savedPage // all pages reuse its arrays
+	player := number(1)
+	for _, page := range c.players.ids.pages {
+		saved.IDs = page
+		saved.Follows = saved.Follows[:0]
 		for m := range measures {
 			saved.Tiles[m] = saved.Tiles[m][:0]
 		}
 		for range page.Ends {
-			player++
 			saved.Follows = append(saved.Follows, uint32(c.follows.get(player)))
 			for m := range measures {
 				saved.Tiles[m] = append(saved.Tiles[m], c.players.scores[m].tiles.get(player))
 			}
+			player++
 		}
 		if err := out.Encode(&saved); err != nil {
-			return err
-		}
-	}
-	for _, b := range c.blocks {
-		if err := out.Encode(b); err != nil {
 			return err
 		}
 	}
@@ -74,39 +91,51 @@ func Load(in *gob.Decoder) (*Counts, error) {
 		return nil, err
 	}
 	c := New()
-	c.newestMs, c.hourStartMs, c.bounds = header.NewestMs, header.HourStartMs, header.Bounds
+	c.newestMs = header.NewestMs
+	c.hourStartMs = header.HourStartMs
+	c.bounds = header.Bounds
 	c.groups.ids.load(header.Groups)
-	for group := range c.groups.ids.count {
-		c.groups.exclude(number(group+1), true)
+	for group := number(1); int(group) <= c.groups.ids.count; group++ {
+		c.groups.exclude(group)
 	}
-	player := nobody
-	for range header.Pages {
-		var saved savedPage
-		if err := in.Decode(&saved); err != nil {
-			return nil, err
-		}
-		c.players.ids.pages = append(c.players.ids.pages, saved.IDs)
-		for i, group := range saved.Follows {
-			player++
-			c.follows.set(player, number(group))
-			for m := range measures {
-				if tiles := saved.Tiles[m][i]; tiles != 0 {
-					c.credit(m, player, tiles)
-				}
-			}
-		}
+	if err := c.loadPlayers(in, header.Pages); err != nil {
+		return nil, err
 	}
-	steps := []func() error{ // each takes seconds with ten million players
+	// These steps run in parallel, because each takes seconds with ten million players.
+	steps := []func() error{
 		func() error { return c.loadBlocks(in, header.Blocks) },
 		func() error {
 			c.players.ids.load(c.players.ids.pages)
 			return nil
 		},
 	}
-	if err := worker.InParallel(len(steps), len(steps), func(i int) error { return steps[i]() }); err != nil {
+	err := worker.InParallel(len(steps), len(steps), func(i int) error { return steps[i]() })
+	if err != nil {
 		return nil, err
 	}
 	return c, nil
+}
+
+// loadPlayers reads the pages of players. It does not fill the hash tables of their IDs.
+func (c *Counts) loadPlayers(in *gob.Decoder, pages int) error {
+	player := number(1)
+	for range pages {
+		var saved savedPage
+		if err := in.Decode(&saved); err != nil {
+			return err
+		}
+		c.players.ids.pages = append(c.players.ids.pages, saved.IDs)
+		for i, group := range saved.Follows {
+			c.follows.set(player, number(group))
+			for m := range measures {
+				if tiles := saved.Tiles[m][i]; tiles != 0 {
+					c.credit(m, player, tiles)
+				}
+			}
+			player++
+		}
+	}
+	return nil
 }
 
 func (c *Counts) loadBlocks(in *gob.Decoder, count int) error {
@@ -115,7 +144,7 @@ func (c *Counts) loadBlocks(in *gob.Decoder, count int) error {
 		if err := in.Decode(b); err != nil {
 			return err
 		}
-		b.Recent = slices.Grow(b.Recent, len(b.Recent)/8) // otherwise the next round would copy all of them
+		b.Recent = slices.Grow(b.Recent, len(b.Recent)/8) // otherwise the next placement would copy them all
 		c.blocks[b.ID] = b
 	}
 	return nil
