@@ -11,103 +11,100 @@ import (
 // readAheadMin is the least number of turns that a turnOrder reads from a block at once.
 const readAheadMin = 64
 
-// turn is the part of a user's placement that a userCheck needs.
-type turn struct {
-	user    board.UserID
-	turn    uint64
-	atMs    int64
-	nonce   uint64
-	version uint64 // of the settings
-	at      board.Point
-	colour  board.Colour
-	kind    board.Kind // KindUser or KindImport
-	// The commits of this placement and of the user's previous one.
-	commit, previous commitKey
-}
-
-// turnOrder writes each user's turns to a spool in the order in which they were made. Each placement links to the commit with the user's
-// previous one. turnOrder reads all journals side by side, and spools the linked commit first.
+// turnOrder writes each user's turns to a spool, in the order in which they were made.
+// A user's turns lie in many journals, but each links to the commit with the one before.
+// So turnOrder reads all journals side by side.
+// Before it spools a turn, it spools the linked journal up to that commit.
 type turnOrder struct {
 	store     store.Journals
 	spool     *turnSpool
 	readAhead int // how many turns to read from a block at once
-	journals  map[board.BlockID]*turnReader
+	readers   map[board.BlockID]*turnReader
 }
 
-// turnReader reads the turns of one block.
+// turnReader holds the next turns of one block.
 type turnReader struct {
 	block    board.BlockID
 	next     uint64 // the first commit that has not been read
 	turns    []turn // of the commits that were read last
-	done     int    // how many of them have been spooled
-	visiting bool   // spoolUpTo is running for this block; prevents endless recursion
+	spooled  int    // how many of them are in the spool
+	spooling bool   // spoolUpTo is running for this block. This prevents endless recursion
 }
 
-// journal returns the reader of a block, or nil if there is no such block.
-func (o *turnOrder) journal(b board.BlockID) *turnReader {
-	r := o.journals[b]
-	if r == nil && b.Valid() {
-		r = &turnReader{block: b, next: 1}
-		o.journals[b] = r
+func (r *turnReader) empty() bool { return r.spooled == len(r.turns) }
+
+// readerOf returns the reader of a block, which it adds if necessary.
+func (o *turnOrder) readerOf(block board.BlockID) *turnReader {
+	if o.readers[block] == nil {
+		o.readers[block] = &turnReader{block: block, next: 1}
 	}
-	return r
+	return o.readers[block]
 }
 
-// spoolUpTo spools the turns of a block up to a commit. It spools each turn's predecessors first.
+// spoolUpTo spools the turns of a block up to and including a commit.
 func (o *turnOrder) spoolUpTo(ctx context.Context, r *turnReader, version uint64) error {
-	r.visiting = true
-	defer func() { r.visiting = false }()
+	r.spooling = true
+	defer func() { r.spooling = false }()
 	for {
-		t, err := o.peek(ctx, r, version)
-		if t == nil || err != nil {
+		t, ok, err := o.peek(ctx, r, version)
+		if err != nil || !ok {
 			return err
 		}
-		if t.previous != 0 {
-			if linked := o.journal(t.previous.block()); linked != nil && !linked.visiting {
-				if err := o.spoolUpTo(ctx, linked, t.previous.version()); err != nil {
-					return err
-				}
-			}
+		if err := o.spoolLinked(ctx, t.previous); err != nil {
+			return err
 		}
 		if err := o.spool.add(t); err != nil {
 			return err
 		}
-		r.done++
+		r.spooled++
 	}
 }
 
-// peek returns the block's first turn that has not been spooled, or nil if there is none up to a commit.
-func (o *turnOrder) peek(ctx context.Context, r *turnReader, version uint64) (*turn, error) {
-	for r.done == len(r.turns) && r.next <= version {
+// spoolLinked spools the journal that a turn links to, up to the linked commit.
+// It ignores a link to a block that cannot exist. The check of the user reports that.
+func (o *turnOrder) spoolLinked(ctx context.Context, link commitKey) error {
+	if link == noCommit || !link.block().Valid() {
+		return nil
+	}
+	linked := o.readerOf(link.block())
+	if linked.spooling {
+		return nil
+	}
+	return o.spoolUpTo(ctx, linked, link.version())
+}
+
+// peek returns the block's first turn that is not in the spool. ok is false if there is none up to a commit.
+func (o *turnOrder) peek(ctx context.Context, r *turnReader, version uint64) (t *turn, ok bool, err error) {
+	for r.empty() && r.next <= version {
 		from := r.next
 		if err := o.read(ctx, r); err != nil {
-			return nil, fmt.Errorf("%v: %w", store.Block(r.block), err)
+			return nil, false, fmt.Errorf("%v: %w", store.Block(r.block), err)
 		}
 		if r.next == from {
-			return nil, nil // the journal ends before that commit
+			return nil, false, nil // the journal ends before that commit
 		}
 	}
-	if r.done == len(r.turns) || r.turns[r.done].commit.version() > version {
-		return nil, nil
+	if r.empty() {
+		return nil, false, nil
 	}
-	return &r.turns[r.done], nil
+	t = &r.turns[r.spooled]
+	return t, t.commit.version() <= version, nil
 }
 
-// read reads the next part of a block's journal.
+// read replaces a reader's turns by those of the next commits.
+// It spools imported placements at once, because their order does not matter.
 func (o *turnOrder) read(ctx context.Context, r *turnReader) error {
-	r.turns, r.done = r.turns[:0], 0
+	r.turns = r.turns[:0]
+	r.spooled = 0
 	for commit, err := range store.Commits(ctx, o.store, r.block, r.next) {
 		if err != nil {
 			return err
 		}
+		ref := board.CommitRef{Block: r.block, Version: commit.Version}
 		for i := range commit.Placements {
-			p := &commit.Placements[i]
-			t := turn{
-				user: p.User, turn: p.Turn, atMs: p.AtMs, nonce: p.Nonce, version: p.SettingsVersion, at: p.Point(), colour: p.Colour, kind: p.Kind,
-				commit: keyOf(board.CommitRef{Block: r.block, Version: commit.Version}), previous: keyOf(p.UserPrevious),
-			}
-			switch p.Kind {
-			case board.KindImport: // their order does not matter
+			t := newTurn(&commit.Placements[i], ref)
+			switch t.kind {
+			case board.KindImport:
 				if err := o.spool.add(&t); err != nil {
 					return err
 				}
