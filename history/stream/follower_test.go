@@ -188,7 +188,7 @@ func TestFollowerStopsAtWhatTheFeedHasSeen(t *testing.T) {
 
 // A row that is too large would stop the stream for ever.
 func TestLargestRowsFit(t *testing.T) {
-	f := &Follower{store: mem.New(), next: 1, versions: map[board.BlockID]uint64{}}
+	f := &rowWriter{store: mem.New(), next: 1, versions: map[board.BlockID]uint64{}}
 	var table []board.CommitRef
 	const side = board.SideMax / board.BlockSize
 	for i := range side * side {

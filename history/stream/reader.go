@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"fmt"
-	"iter"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -11,25 +10,10 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// streamPlacements ends one read of the event journal, at the end of a row. The caller reads again for more.
-const streamPlacements = 1024
+// readPlacements is how many placements Reader.Rows returns, rounded up to whole rows. For more, call it again.
+const readPlacements = 1024
 
-// eventRows yields the rows of the event journal from a row on. It stops after the first error.
-func eventRows(ctx context.Context, st store.Journals, from uint64) iter.Seq2[store.EventRow, error] {
-	return func(yield func(store.EventRow, error) bool) {
-		for entry, err := range st.Journal(ctx, store.Events(), from) {
-			var row store.EventRow
-			if err == nil {
-				row, err = store.DecodeEventRow(entry.Value)
-			}
-			if !yield(row, err) || err != nil {
-				return
-			}
-		}
-	}
-}
-
-// ChunkNow returns a chunk as a node's copy of the board has it. The tiles may be nil if the sequence is 0.
+// ChunkNow returns a chunk as the node's copy of the board has it. The tiles may be nil if the sequence is 0.
 type ChunkNow func(board.ChunkID) (sequence uint64, tiles *board.Tiles)
 
 // Reader reads the event journal for the public.
@@ -39,69 +23,108 @@ type Reader struct {
 	Chunk ChunkNow
 }
 
-// End returns the number of the row that the event journal gets next, or 0 if no follower has started the journal yet.
-func (s Reader) End(ctx context.Context) (uint64, error) {
-	head, err := s.Store.Head(ctx, store.Events())
+// End returns the number of the row that the event journal gets next, or 0 if no follower has started it yet.
+func (r Reader) End(ctx context.Context) (uint64, error) {
+	head, err := r.Store.Head(ctx, store.Events())
 	if err != nil || head.Version < tableRows {
 		return 0, err
 	}
 	return head.Version + 1, nil
 }
 
-// Rows returns some rows from a row on, or none if that row does not exist yet. Users are IDs. A placement that the public
-// may not see keeps its index in the row, as an item that has only Hidden set.
+// Rows returns some rows from a row on, or none if that row does not exist yet. The items have user IDs, not names.
+// A placement that the public may not see keeps its index in the row, as an item that has only Hidden set.
 //
-// Listeners need the last write of each tile to keep a correct picture, even if the Rule hides it, as it hides all writes of rollbacks.
-// So a hidden placement is sent, without its painter, if its tile has that colour now. If the tile has another colour, a later write follows.
-func (s Reader) Rows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
-	rows, rule, err := s.read(ctx, from)
+// To keep a correct picture, listeners need the last write of each tile. But history.Rule may hide that write,
+// as it hides all writes of rollbacks. So Rows returns a hidden placement, without its painter, if its tile has that
+// colour now. If the tile has another colour, a later write follows.
+func (r Reader) Rows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
+	rows, err := r.publicRows(ctx, from)
 	if err != nil {
 		return nil, fmt.Errorf("history: events from row %d: %w", from, err)
 	}
+	return rows, nil
+}
+
+func (r Reader) publicRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
+	rows, count, err := r.readRows(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	filter := itemFilter{chunkNow: r.Chunk, chunks: map[board.ChunkID]board.PastChunk{}}
+	if count > 0 {
+		filter.rule, err = r.ruleFor(ctx, rows)
+		if err != nil {
+			return nil, err
+		}
+	}
 	items := make([][]board.HistoryItem, len(rows))
-	chunks := map[board.ChunkID]board.PastChunk{}
 	for n, row := range rows {
 		items[n] = make([]board.HistoryItem, len(row))
 		for i := range row {
-			p, item := &row[i], &items[n][i]
-			if *item = p.HistoryItem(); rule.Public(p) && rule.InEvent(p) {
-				continue
-			}
-			now, known := chunks[p.Chunk]
-			if !known {
-				now.Sequence, now.Tiles = s.Chunk(p.Chunk)
-				chunks[p.Chunk] = now
-			}
-			switch {
-			case now.Sequence < p.Sequence:
-				return nil, fmt.Errorf("history: events from row %d: this node's board is behind: %w", from, board.ErrRollbacksUnknown)
-			case now.Tiles[p.Tile] != p.Colour:
-				*item = board.HistoryItem{Hidden: true}
-			case history.InUserHistory(p) || !rule.Public(p):
-				item.Kind, item.User = board.KindRollback.String(), board.ModeratorName
+			items[n][i], err = filter.publicItem(&row[i])
+			if err != nil {
+				return nil, err
 			}
 		}
 	}
 	return items, nil
 }
 
-// read returns the placements of some rows, and a rule that includes the jobs that wrote any of them.
-func (s Reader) read(ctx context.Context, from uint64) (rows [][]board.Placement, rule *history.Rule, err error) {
-	count, currentRule := 0, s.Rules.Current
-	for row, err := range eventRows(ctx, s.Store, from) {
+// readRows returns the placements of some rows, and how many they are.
+func (r Reader) readRows(ctx context.Context, from uint64) (rows [][]board.Placement, count int, err error) {
+	for row, err := range eventRows(ctx, r.Store, from) {
 		if err != nil {
-			return nil, nil, err
-		}
-		if slices.ContainsFunc(row.Placements, func(p board.Placement) bool { return !history.InUserHistory(&p) }) {
-			currentRule = s.Rules.Latest
+			return nil, 0, err
 		}
 		rows = append(rows, row.Placements)
-		if count += len(row.Placements); count >= streamPlacements {
+		count += len(row.Placements)
+		if count >= readPlacements {
 			break
 		}
 	}
-	if count > 0 {
-		rule, err = currentRule(ctx)
+	return rows, count, nil
+}
+
+// ruleFor returns a rule that includes every job that has written one of the placements.
+func (r Reader) ruleFor(ctx context.Context, rows [][]board.Placement) (*history.Rule, error) {
+	byJob := func(p board.Placement) bool { return !history.InUserHistory(&p) }
+	for _, row := range rows {
+		if slices.ContainsFunc(row, byJob) {
+			return r.Rules.Latest(ctx)
+		}
 	}
-	return rows, rule, err
+	return r.Rules.Current(ctx)
+}
+
+// itemFilter decides what listeners learn of each placement, during one call of Reader.Rows.
+type itemFilter struct {
+	rule     *history.Rule
+	chunkNow ChunkNow
+	chunks   map[board.ChunkID]board.PastChunk // what chunkNow has returned so far
+}
+
+func (f *itemFilter) publicItem(p *board.Placement) (board.HistoryItem, error) {
+	item := p.HistoryItem()
+	public := f.rule.Public(p)
+	if public && f.rule.InEvent(p) {
+		return item, nil
+	}
+	chunk, known := f.chunks[p.Chunk]
+	if !known {
+		chunk.Sequence, chunk.Tiles = f.chunkNow(p.Chunk)
+		f.chunks[p.Chunk] = chunk
+	}
+	if chunk.Sequence < p.Sequence {
+		return board.HistoryItem{}, fmt.Errorf("this node's board is behind: %w", board.ErrRollbacksUnknown)
+	}
+	if chunk.Tiles[p.Tile] != p.Colour {
+		return board.HistoryItem{Hidden: true}, nil
+	}
+	// A public clear or stamp of a finished event keeps its kind. All else looks like the write of a rollback.
+	if !public || history.InUserHistory(p) {
+		item.Kind = board.KindRollback.String()
+		item.User = board.ModeratorName
+	}
+	return item, nil
 }

@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 
@@ -13,22 +12,23 @@ import (
 )
 
 const (
-	recentMinutes = 30 // how many minutes Recent counts
+	// recentMinutes is how many minutes Recent counts.
+	recentMinutes = 30
 	// recentChangesMax is how many placements Recent keeps, with about 80 bytes each. It drops the oldest ones.
 	recentChangesMax = 100_000
 	// recentRowsMax is how far back Recent begins in the event journal. A busy board gets about two rows a second.
 	recentRowsMax = recentMinutes * 60 * 3
 )
 
-// Recent follows the end of the event journal. It reads only when somebody asks, and then only the new rows.
-// It is safe for concurrent use.
+// Recent keeps the placements of the last minutes, on the whole board. It takes them from the event journal.
+// It reads only when somebody asks, and then only the new rows. It is safe for concurrent use.
 type Recent struct {
 	store history.Reader
 	rules *history.RuleCache
 
-	mu        sync.Mutex
+	mu        sync.Mutex    // guards the fields below
 	next      uint64        // the row to read
-	perSecond map[int64]int // placements by Unix second
+	perSecond map[int64]int // counts of placements, by Unix second
 	changes   []board.TileChange
 	droppedMs int64 // the time of the newest placement that did not fit into changes
 }
@@ -38,7 +38,7 @@ func NewRecent(st history.Reader) *Recent {
 	return &Recent{store: st, rules: history.NewRuleCache(st), next: 1, perSecond: map[int64]int{}}
 }
 
-// Read returns the players' placements before a time, which must not go back by much between calls.
+// Read returns the players' placements of the minutes before nowMs. That time must not go back by much between calls.
 func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, error) {
 	rule, err := r.rules.Latest(ctx)
 	if err != nil {
@@ -46,54 +46,77 @@ func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, er
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	sinceMs := max(nowMs-board.RecentMs, store.EventStartMs(rule.Jobs(), nowMs))
+	eventStartMs := store.EventStartMs(rule.Jobs(), nowMs)
+	sinceMs := max(nowMs-board.RecentMs, eventStartMs)
 	if err := r.catchUp(ctx, sinceMs); err != nil {
 		return board.RecentChanges{}, fmt.Errorf("history: recent placements: %w", err)
 	}
 	r.changes = slices.DeleteFunc(r.changes, func(c board.TileChange) bool { return c.AtMs < sinceMs })
-	minutesAgo := func(second int64) int64 { return max(nowMs/1000-second, 0) / 60 }
-	maps.DeleteFunc(r.perSecond, func(second int64, _ int) bool { return minutesAgo(second) >= recentMinutes })
 
-	recent := board.RecentChanges{PerMinute: make([]int, recentMinutes), Cut: r.droppedMs >= sinceMs}
-	for second, count := range r.perSecond {
-		recent.PerMinute[recentMinutes-1-minutesAgo(second)] += count
+	recent := board.RecentChanges{
+		PerMinute: r.countPerMinute(nowMs),
+		Changes:   make([]board.TileChange, 0, len(r.changes)),
+		Cut:       r.droppedMs >= sinceMs,
 	}
-	recent.Changes = make([]board.TileChange, 0, len(r.changes))
-	for _, c := range r.changes {
-		if rule.RolledBack(c.User, c.Tile, c.AtMs) {
-			recent.RolledBack = append(recent.RolledBack, c)
-		} else if !rule.Cleared(c.Tile, c.AtMs) {
-			recent.Changes = append(recent.Changes, c)
+	for _, change := range r.changes {
+		if rule.RolledBack(change.User, change.Tile, change.AtMs) {
+			recent.RolledBack = append(recent.RolledBack, change)
+		} else if !rule.Cleared(change.Tile, change.AtMs) {
+			recent.Changes = append(recent.Changes, change)
 		}
 	}
 	return recent, nil
 }
 
-// catchUp counts the placements of the new rows, and keeps those from sinceMs on. After an error, the next call continues.
+// countPerMinute returns the counts of the last recentMinutes, oldest first. It forgets the seconds before them.
+func (r *Recent) countPerMinute(nowMs int64) []int {
+	perMinute := make([]int, recentMinutes)
+	for second, count := range r.perSecond {
+		secondsAgo := max(nowMs/1000-second, 0)
+		minutesAgo := secondsAgo / 60
+		if minutesAgo >= recentMinutes {
+			delete(r.perSecond, second)
+			continue
+		}
+		perMinute[recentMinutes-1-minutesAgo] += count
+	}
+	return perMinute
+}
+
+// catchUp reads the new rows. After an error, the next call continues.
 func (r *Recent) catchUp(ctx context.Context, sinceMs int64) error {
 	head, err := r.store.Head(ctx, store.Events())
 	if err != nil || head.Version < r.next {
 		return err
 	}
-	r.next = max(r.next, head.Version-min(head.Version, recentRowsMax))
+	if head.Version-r.next > recentRowsMax {
+		r.next = head.Version - recentRowsMax
+	}
 	for row, err := range eventRows(ctx, store.UpTo(r.store, head.Version), r.next) {
 		if err != nil {
 			return err
 		}
-		for i := range row.Placements {
-			p := &row.Placements[i]
-			if p.Kind != board.KindUser {
-				continue
-			}
-			r.perSecond[p.AtMs/1000]++
-			if p.AtMs >= sinceMs {
-				r.changes = append(r.changes, board.TileChange{Tile: p.Point(), User: p.User, AtMs: p.AtMs, Colour: p.Colour})
-			}
-		}
-		if extra := len(r.changes) - recentChangesMax; extra > 0 {
-			r.droppedMs, r.changes = r.changes[extra-1].AtMs, r.changes[extra:]
-		}
+		r.add(row.Placements, sinceMs)
 		r.next++
 	}
 	return nil
+}
+
+// add counts the players' placements, and keeps those from sinceMs on.
+func (r *Recent) add(placements []board.Placement, sinceMs int64) {
+	for i := range placements {
+		p := &placements[i]
+		if p.Kind != board.KindUser {
+			continue
+		}
+		r.perSecond[p.AtMs/1000]++
+		if p.AtMs >= sinceMs {
+			change := board.TileChange{Tile: p.Point(), User: p.User, AtMs: p.AtMs, Colour: p.Colour}
+			r.changes = append(r.changes, change)
+		}
+	}
+	if excess := len(r.changes) - recentChangesMax; excess > 0 {
+		r.droppedMs = r.changes[excess-1].AtMs
+		r.changes = r.changes[excess:]
+	}
 }
