@@ -13,11 +13,14 @@ import (
 // ClockMarginMs covers the difference between the clock that timed a job and those that timed its placements.
 const ClockMarginMs = 60_000
 
-// Affected is the part of the past in which a job can change what is public. It has either an area or placements.
+// Affected is the part of the past in which a job can change what is public.
 type Affected struct {
-	Area       board.Rect
-	FromMs     int64                                 // when it begins in the area
-	Placements map[board.BlockID][]AffectedPlacement // that a rollback of some users covers
+	// A clear, a stamp and a rollback of everybody's placements affect an area from some time on.
+	Area   board.Rect
+	FromMs int64
+
+	// A rollback of some users affects single placements instead.
+	Placements map[board.BlockID][]AffectedPlacement
 }
 
 // AffectedPlacement is the tile and the time of a placement.
@@ -27,31 +30,33 @@ type AffectedPlacement struct {
 }
 
 // Includes reports whether a part of a block is affected.
-func (a *Affected) Includes(b board.BlockID) bool {
-	return a.Area.Overlaps(b.Rect()) || len(a.Placements[b]) > 0
+func (a *Affected) Includes(block board.BlockID) bool {
+	return a.Area.Overlaps(block.Rect()) || len(a.Placements[block]) > 0
 }
 
-// AffectedBy returns what a rollback, a clear or a stamp affects. For an undo, pass its original job.
-// For a rollback of some users, it reads each of their placements since SinceMs.
-func AffectedBy(ctx context.Context, st Reader, j *store.Job) (Affected, error) {
-	switch {
-	case j.Paints():
-		return Affected{Area: j.Rect, FromMs: j.AtMs - ClockMarginMs}, nil
-	case len(j.Users) == 0:
-		return Affected{Area: j.Rect, FromMs: j.SinceMs - ClockMarginMs}, nil
+// AffectedBy returns what a rollback, a clear or a stamp affects. For an undo, pass its OriginalJob.
+// For a rollback of some users, it reads each of their placements since the job's SinceMs.
+func AffectedBy(ctx context.Context, st Reader, job *store.Job) (Affected, error) {
+	if job.Paints() {
+		return Affected{Area: job.Rect, FromMs: job.AtMs - ClockMarginMs}, nil
+	}
+	if len(job.Users) == 0 {
+		return Affected{Area: job.Rect, FromMs: job.SinceMs - ClockMarginMs}, nil
 	}
 	var mu sync.Mutex // guards covered
 	covered := map[board.BlockID][]AffectedPlacement{}
-	err := journal.ForUsers(len(j.Users), func(i int) error {
-		for p, err := range PlacedSince(ctx, st, j.Users[i], j.SinceMs) {
+	err := journal.ForUsers(len(job.Users), func(i int) error {
+		for p, err := range PlacedSince(ctx, st, job.Users[i], job.SinceMs) {
 			if err != nil {
 				return fmt.Errorf("find what a rollback hides: %w", err)
 			}
-			if b := p.Chunk.Block(); j.Covers(p.Point(), p.AtMs) {
-				mu.Lock()
-				covered[b] = append(covered[b], AffectedPlacement{p.Point(), p.AtMs})
-				mu.Unlock()
+			if !job.Covers(p.Point(), p.AtMs) {
+				continue
 			}
+			block := p.Chunk.Block()
+			mu.Lock()
+			covered[block] = append(covered[block], AffectedPlacement{At: p.Point(), AtMs: p.AtMs})
+			mu.Unlock()
 		}
 		return nil
 	})

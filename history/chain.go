@@ -4,117 +4,134 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
-// OfTile returns up to limit placements of a tile, newest first, and the cursor of the next page. The page at a
-// given cursor never changes. An error wraps board.ErrCursor if the cursor does not belong to this history.
+// OfTile returns up to limit placements of a tile, newest first, and the cursor of the next page.
+// The page at a given cursor never changes. The error wraps board.ErrCursor if the cursor is not of this history.
 //
-// It costs a read of the journal for each placement.
-func OfTile(ctx context.Context, st store.Journals, p board.Point, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-	return readHistory(ctx, st, from, limit, chain{
-		contains: func(q *board.Placement) bool { return q.Point() == p },
-		previous: func(q *board.Placement) board.CommitRef {
-			return board.CommitRef{Block: p.Block(), Version: q.PreviousVersion}
+// It costs one read of the journal for each placement.
+func OfTile(
+	ctx context.Context, st store.Journals, at board.Point, from board.HistoryCursor, limit int,
+) ([]board.Placement, board.HistoryCursor, error) {
+	tileChain := chain{
+		contains: func(p *board.Placement) bool { return p.Point() == at },
+		previous: func(p *board.Placement) board.CommitRef {
+			return board.CommitRef{Block: at.Block(), Version: p.PreviousVersion}
 		},
-	})
+	}
+	return tileChain.readPage(ctx, st, from, limit)
 }
 
 // OfUser is like OfTile, for a user's own and imported placements.
-func OfUser(ctx context.Context, st store.Journals, user board.UserID, from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-	return readHistory(ctx, st, from, limit, chain{
-		contains: func(q *board.Placement) bool { return q.User == user && InUserHistory(q) },
-		previous: func(q *board.Placement) board.CommitRef { return q.UserPrevious },
-	})
+func OfUser(
+	ctx context.Context, st store.Journals, user board.UserID, from board.HistoryCursor, limit int,
+) ([]board.Placement, board.HistoryCursor, error) {
+	userChain := chain{
+		contains: func(p *board.Placement) bool { return p.User == user && InUserHistory(p) },
+		previous: func(p *board.Placement) board.CommitRef { return p.UserPrevious },
+	}
+	return userChain.readPage(ctx, st, from, limit)
 }
 
-// InUserHistory reports whether a placement is a user's own or an imported one, as opposed to an operator's write.
-func InUserHistory(p *board.Placement) bool {
-	return p.Kind == board.KindUser || p.Kind == board.KindImport
-}
-
-// ImportedArea is set in the nonce of an imported placement that is part of a moderator's rectangle or circle.
-// The other bits are the position of its row in the files.
-const ImportedArea = 1 << 63
-
-// ByPlayer reports whether a placement counts in rankings and totals. An imported picture or area counts for nobody, like a stamp.
-func ByPlayer(p *board.Placement) bool {
-	return p.Kind == board.KindUser || p.Kind == board.KindImport && p.User != board.PictureUser && p.Nonce&ImportedArea == 0
-}
-
-// chain defines a history: which placements belong to it, and where each one's predecessor is.
+// chain defines a history: which placements belong to it, and which commit has the one before each.
 type chain struct {
 	contains func(*board.Placement) bool
 	previous func(*board.Placement) board.CommitRef
 }
 
-// last returns the index of the history's newest placement at or before index, or -1.
-func (c *chain) last(commit *store.BlockCommit, index int) int {
-	for i := min(index, len(commit.Placements)-1); i >= 0; i-- {
-		if c.contains(&commit.Placements[i]) {
-			return i
-		}
-	}
-	return -1
-}
-
-func readHistory(ctx context.Context, st store.Journals, at board.HistoryCursor, limit int, c chain) ([]board.Placement, board.HistoryCursor, error) {
+// readPage follows the chain from a cursor. It returns up to limit placements, and the cursor after them.
+func (c *chain) readPage(
+	ctx context.Context, st store.Journals, cursor board.HistoryCursor, limit int,
+) ([]board.Placement, board.HistoryCursor, error) {
 	var (
-		found  []board.Placement
+		page   []board.Placement
 		commit store.BlockCommit
-		loaded board.CommitRef
-		err    error
+		loaded board.CommitRef // which one commit is
 	)
-	for first := true; len(found) < limit && !at.End(); first = false {
-		if at.Entry != loaded {
-			commit, err = journal.ReadCommit(ctx, st, at.Entry)
-			badCursor := first && errors.Is(err, store.ErrNotFound) // reported below
-			if err != nil && !badCursor {
-				return nil, at, fmt.Errorf("history: %w", err)
+	for len(page) < limit && !cursor.End() {
+		// The first cursor comes from the caller, and may be wrong. The others come from the journal.
+		fromCaller := len(page) == 0
+		if cursor.Entry != loaded {
+			var err error
+			commit, err = journal.ReadCommit(ctx, st, cursor.Entry)
+			if fromCaller && errors.Is(err, store.ErrNotFound) {
+				return nil, cursor, cursorError(cursor)
 			}
-			loaded = at.Entry
+			if err != nil {
+				return nil, cursor, fmt.Errorf("history: %w", err)
+			}
+			loaded = cursor.Entry
 		}
-		i := c.last(&commit, int(at.Index))
-		switch {
-		case i < 0 && first:
-			return nil, at, fmt.Errorf("history: %v commit %d, index %d: %w", store.Block(at.Block), at.Version, at.Index, board.ErrCursor)
-		case i < 0:
-			return nil, at, fmt.Errorf("history: %v commit %d lacks the placement that a newer one links to: %w", store.Block(at.Block), at.Version, store.ErrCorrupt)
+		index, ok := c.newestIn(&commit, int(cursor.Index))
+		if !ok && fromCaller {
+			return nil, cursor, cursorError(cursor)
 		}
-		p := &commit.Placements[i]
-		found = append(found, *p)
+		if !ok {
+			return nil, cursor, linkError(cursor, "lacks the placement that a newer one links to")
+		}
+		p := &commit.Placements[index]
+		page = append(page, *p)
+
 		next := board.NewestIn(c.previous(p))
-		if next.Entry == at.Entry { // an earlier record of the same commit
-			if i == 0 {
-				return nil, at, fmt.Errorf("history: %v commit %d links to itself: %w", store.Block(at.Block), at.Version, store.ErrCorrupt)
+		if next.Entry == cursor.Entry { // the previous placement is an earlier one of the same commit
+			if index == 0 {
+				return nil, cursor, linkError(cursor, "links to itself")
 			}
-			next.Index = uint16(i - 1)
+			next.Index = uint16(index - 1)
 		}
-		at = next
+		cursor = next
 	}
-	return found, at, nil
+	return page, cursor, nil
 }
 
-// hiddenReadsMax is how many hidden placements one page of a public history skips. After that the page ends, even if it is empty.
+// newestIn returns the index of the chain's last placement in a commit, up to and including maxIndex.
+func (c *chain) newestIn(commit *store.BlockCommit, maxIndex int) (index int, ok bool) {
+	for i := min(maxIndex, len(commit.Placements)-1); i >= 0; i-- {
+		if c.contains(&commit.Placements[i]) {
+			return i, true
+		}
+	}
+	return 0, false
+}
+
+func cursorError(at board.HistoryCursor) error {
+	return fmt.Errorf("history: %v commit %d, index %d: %w",
+		store.Block(at.Block), at.Version, at.Index, board.ErrCursor)
+}
+
+func linkError(at board.HistoryCursor, problem string) error {
+	return fmt.Errorf("history: %v commit %d %s: %w", store.Block(at.Block), at.Version, problem, store.ErrCorrupt)
+}
+
+// hiddenReadsMax is how many hidden placements one page of a public history skips.
+// After that the page ends, even if it is empty.
 const hiddenReadsMax = 200
 
 // Pages reads a page of a history, like OfTile and OfUser.
 type Pages func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error)
 
-// PublicPage returns up to limit public placements of a history, and the cursor of the next page. It may return fewer, or none, before the end.
-// The history ends where the current event began.
-func (r *Rule) PublicPage(read Pages, from board.HistoryCursor, limit int) (public []board.Placement, next board.HistoryCursor, err error) {
-	next = from
-	for hidden := 0; len(public) < limit && hidden < hiddenReadsMax && !next.End(); {
-		var found []board.Placement
-		if found, next, err = read(next, limit-len(public)); err != nil {
+// PublicPage returns up to limit public placements of a history, and the cursor of the next page.
+// It may return fewer, or none, before the end. The history ends where the current event began.
+func (r *Rule) PublicPage(
+	read Pages, from board.HistoryCursor, limit int,
+) ([]board.Placement, board.HistoryCursor, error) {
+	var public []board.Placement
+	cursor := from
+	hidden := 0
+	for len(public) < limit && hidden < hiddenReadsMax && !cursor.End() {
+		page, next, err := read(cursor, limit-len(public))
+		if err != nil {
 			return nil, next, err
 		}
-		for i := range found {
-			switch p := &found[i]; {
+		cursor = next
+		for i := range page {
+			p := &page[i]
+			switch {
 			case !r.InEvent(p):
 				return public, board.HistoryCursor{}, nil
 			case r.Public(p):
@@ -124,5 +141,42 @@ func (r *Rule) PublicPage(read Pages, from board.HistoryCursor, limit int) (publ
 			}
 		}
 	}
-	return public, next, nil
+	return public, cursor, nil
+}
+
+// userPageLength is how many placements PlacedSince reads at once.
+const userPageLength = 64
+
+// PlacedSince yields a user's placements back to a time, newest first.
+// The newest may not be in a journal yet. It then has only a user, a tile and a time.
+func PlacedSince(ctx context.Context, st Reader, user board.UserID, sinceMs int64) iter.Seq2[*board.Placement, error] {
+	return func(yield func(*board.Placement, error) bool) {
+		row, err := store.ReadUserRow(ctx, st, user)
+		if err != nil {
+			yield(nil, fmt.Errorf("user %q: %w", user, err))
+			return
+		}
+		stillInOutbox := row.Turn > 0 && row.Sequence == 0
+		if stillInOutbox {
+			newest := &board.Placement{Chunk: row.At.Chunk(), Tile: uint16(row.At.Tile()), User: user, AtMs: row.AtMs}
+			if newest.AtMs < sinceMs || !yield(newest, nil) {
+				return
+			}
+		}
+		cursor := board.NewestIn(row.LastApplied)
+		for !cursor.End() {
+			page, next, err := OfUser(ctx, st, user, cursor, userPageLength)
+			if err != nil {
+				yield(nil, fmt.Errorf("user %q: %w", user, err))
+				return
+			}
+			for i := range page {
+				// A user's timestamps never decrease, so the first one that is too old ends the walk.
+				if page[i].AtMs < sinceMs || !yield(&page[i], nil) {
+					return
+				}
+			}
+			cursor = next
+		}
+	}
 }

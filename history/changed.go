@@ -15,122 +15,153 @@ import (
 
 // Changed says how new jobs change the public past.
 type Changed struct {
-	Placements int                 // players' placements that they hide, or make public again
+	Placements int                 // how many placements of users they hide, or make public again
 	Events     []board.EventEffect // the finished events whose pages change, oldest first
 }
 
 // CountChanged returns how new jobs change the public past. after is before plus the new jobs.
 //
-// Cost: for a job with users, it reads each of their placements since SinceMs. For any other job, it reads the journals of the job's
-// rectangle and period.
+// Cost: for a rollback of some users, it reads each of their placements since the job's SinceMs.
+// For a rollback of everybody's placements, it reads the journals of the job's rectangle and period.
 func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Changed, error) {
-	var ofAll []*store.Job
-	sinceMs := map[board.UserID]int64{}
-	for i := len(before); i < len(after); i++ {
-		switch j := OriginalJob(after, after[i].Number); {
-		case j == nil || j.Paints():
-		case len(j.Users) == 0:
-			ofAll = append(ofAll, j)
-		default:
-			for _, user := range j.Users {
-				if since, ok := sinceMs[user]; !ok || j.SinceMs < since {
-					sinceMs[user] = j.SinceMs
-				}
-			}
-		}
+	change := newRuleChange(before, after)
+	events := change.old.FinishedEvents()
+	counts, err := change.countByEvent(ctx, st, events)
+
+	var changed Changed
+	for i := range counts {
+		changed.Placements += int(counts[i].Load())
 	}
-	var sources []iter.Seq2[*board.Placement, error]
-	for _, j := range ofAll {
-		sources = append(sources, inPeriodOf(ctx, st, j))
-	}
-	for user, since := range sinceMs {
-		sources = append(sources, PlacedSince(ctx, st, user, since))
-	}
-	old, next := NewRule(before), NewRule(after)
-	events := old.FinishedEvents()
-	counts := make([]atomic.Int64, len(events)+1) // by event; the current one is last
-	err := journal.ForUsers(len(sources), func(i int) error {
-		earlier := ofAll[:min(i, len(ofAll))] // the sources of these jobs count their own placements
-		for p, err := range sources[i] {
-			if err != nil {
-				return fmt.Errorf("history: count hidden placements: %w", err)
-			}
-			counted := slices.ContainsFunc(earlier, func(j *store.Job) bool { return j.Covers(p.Point(), p.AtMs) })
-			if !counted && InUserHistory(p) && old.Public(p) != next.Public(p) {
-				counts[sort.Search(len(events), func(i int) bool { return p.AtMs < events[i].EndMs })].Add(1)
-			}
-		}
-		return nil
-	})
-	changed := Changed{Placements: int(counts[len(events)].Load())}
-	for i, e := range events {
+	for i, event := range events {
 		count := int(counts[i].Load())
-		changed.Placements += count
-		if count > 0 || changesJobOf(e, old, next, ofAll) {
-			changed.Events = append(changed.Events, board.EventEffect{Number: e.Number, Placements: count})
+		if count > 0 || change.affectsClearOrStampOf(event) {
+			changed.Events = append(changed.Events, board.EventEffect{Number: event.Number, Placements: count})
 		}
 	}
 	return changed, err
 }
 
-// changesJobOf reports whether the next rule hides or brings back a stamp or a clear of a finished event.
-// ofAll are the rollbacks of everybody's placements that begin or end with that rule.
-func changesJobOf(e Event, old, next *Rule, ofAll []*store.Job) bool {
-	active := func(r *Rule, j *store.Job) bool { return r.clears[j.Number] != nil || r.stamps[j.Number] != nil }
-	for i := range old.jobs {
-		j := &old.jobs[i]
-		if !j.Paints() || j.AtMs <= e.StartMs || j.AtMs >= e.EndMs {
+// ruleChange has the rules before and after some new jobs, and the rollbacks that those jobs start or undo.
+type ruleChange struct {
+	old, next      *Rule
+	rollbacksOfAll []*store.Job           // those that select everybody's placements
+	userSinceMs    map[board.UserID]int64 // for each user whom the others name: the earliest time that they select
+}
+
+func newRuleChange(before, after []store.Job) *ruleChange {
+	c := &ruleChange{old: NewRule(before), next: NewRule(after), userSinceMs: map[board.UserID]int64{}}
+	for i := len(before); i < len(after); i++ {
+		job := OriginalJob(after, after[i].Number)
+		if job == nil || job.Paints() {
 			continue
 		}
-		selects := func(r *store.Job) bool { return r.Rect.Overlaps(j.Rect) && j.AtMs >= r.SinceMs && j.AtMs <= r.EndMs() }
-		if active(old, j) != active(next, j) || active(next, j) && slices.ContainsFunc(ofAll, selects) {
+		if len(job.Users) == 0 {
+			c.rollbacksOfAll = append(c.rollbacksOfAll, job)
+		}
+		for _, user := range job.Users {
+			sinceMs, ok := c.userSinceMs[user]
+			if !ok || job.SinceMs < sinceMs {
+				c.userSinceMs[user] = job.SinceMs
+			}
+		}
+	}
+	return c
+}
+
+// changeSource yields placements that may have become hidden or public.
+type changeSource struct {
+	placements iter.Seq2[*board.Placement, error]
+	skip       []*store.Job // another source yields the placements that these jobs cover
+}
+
+// sources returns one source for each rollback of everybody's placements, and one for each user.
+func (c *ruleChange) sources(ctx context.Context, st Reader) []changeSource {
+	var sources []changeSource
+	for i, job := range c.rollbacksOfAll {
+		sources = append(sources, changeSource{placements: coveredBy(ctx, st, job), skip: c.rollbacksOfAll[:i]})
+	}
+	for user, sinceMs := range c.userSinceMs {
+		sources = append(sources, changeSource{placements: PlacedSince(ctx, st, user, sinceMs), skip: c.rollbacksOfAll})
+	}
+	return sources
+}
+
+// countByEvent counts the placements of users that become hidden or public.
+// It returns a count for each finished event, and a last one for the current event.
+func (c *ruleChange) countByEvent(ctx context.Context, st Reader, finished []Event) ([]atomic.Int64, error) {
+	counts := make([]atomic.Int64, len(finished)+1)
+	sources := c.sources(ctx, st)
+	err := journal.ForUsers(len(sources), func(i int) error {
+		for p, err := range sources[i].placements {
+			if err != nil {
+				return fmt.Errorf("history: count hidden placements: %w", err)
+			}
+			covers := func(job *store.Job) bool { return job.Covers(p.Point(), p.AtMs) }
+			if slices.ContainsFunc(sources[i].skip, covers) || !InUserHistory(p) {
+				continue
+			}
+			if c.old.Public(p) != c.next.Public(p) {
+				event := sort.Search(len(finished), func(n int) bool { return p.AtMs < finished[n].EndMs })
+				counts[event].Add(1)
+			}
+		}
+		return nil
+	})
+	return counts, err
+}
+
+// affectsClearOrStampOf reports whether the change hides or brings back a clear or a stamp of a finished event.
+func (c *ruleChange) affectsClearOrStampOf(event Event) bool {
+	for i := range c.old.jobs {
+		job := &c.old.jobs[i]
+		duringEvent := event.StartMs < job.AtMs && job.AtMs < event.EndMs
+		if !job.Paints() || !duringEvent {
+			continue
+		}
+		wasActive := c.old.activeClearOrStamp(job.Number) != nil
+		isActive := c.next.activeClearOrStamp(job.Number) != nil
+		if wasActive != isActive {
+			return true
+		}
+		selectsJob := func(rollback *store.Job) bool {
+			return rollback.Rect.Overlaps(job.Rect) && rollback.SinceMs <= job.AtMs && job.AtMs <= rollback.EndMs()
+		}
+		if isActive && slices.ContainsFunc(c.rollbacksOfAll, selectsJob) {
 			return true
 		}
 	}
 	return false
 }
 
-// inPeriodOf yields the placements in a job's rectangle and period, block by block.
-func inPeriodOf(ctx context.Context, st Reader, j *store.Job) iter.Seq2[*board.Placement, error] {
+// coveredBy yields the placements in a job's rectangle and period, block by block.
+func coveredBy(ctx context.Context, st Reader, job *store.Job) iter.Seq2[*board.Placement, error] {
 	return func(yield func(*board.Placement, error) bool) {
-		blocks, err := BlocksOf(ctx, st, j.Rect)
-		more := true
-		for i := 0; i < len(blocks) && err == nil && more; i++ {
-			var at journal.Position
-			if at.Version, err = journal.SeekTime(ctx, st, blocks[i], j.SinceMs); err != nil {
-				break
-			}
-			err = at.Advance(ctx, st, blocks[i], j.EndMs()+journal.LateMsMax, func(p *board.Placement) {
-				more = more && (!j.Covers(p.Point(), p.AtMs) || yield(p, nil))
-			})
-		}
-		if err != nil && more {
+		blocks, err := BlocksOf(ctx, st, job.Rect)
+		if err != nil {
 			yield(nil, err)
+			return
 		}
-	}
-}
-
-// userPage is how many placements of a user's history are read at once.
-const userPage = 64
-
-// PlacedSince yields a user's placements back to a time, newest first. The newest may not be in a journal yet; it then has only a user, a tile and a time.
-func PlacedSince(ctx context.Context, st Reader, user board.UserID, sinceMs int64) iter.Seq2[*board.Placement, error] {
-	return func(yield func(*board.Placement, error) bool) {
-		row, err := store.ReadUserRow(ctx, st, user)
-		var found []board.Placement
-		if row.Turn > 0 && row.Sequence == 0 {
-			found = append(found, board.Placement{Chunk: row.At.Chunk(), Tile: uint16(row.At.Tile()), User: user, AtMs: row.AtMs})
-		}
-		for next := board.NewestIn(row.LastApplied); err == nil; found, next, err = OfUser(ctx, st, user, next, userPage) {
-			for i := range found {
-				if found[i].AtMs < sinceMs || !yield(&found[i], nil) { // a user's timestamps never decrease
-					return
-				}
+		more := true
+		visit := func(p *board.Placement) {
+			if more && job.Covers(p.Point(), p.AtMs) {
+				more = yield(p, nil)
 			}
-			if next.End() {
+		}
+		for _, block := range blocks {
+			first, err := journal.SeekTime(ctx, st, block, job.SinceMs)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			position := journal.Position{Version: first}
+			err = position.Advance(ctx, st, block, job.EndMs()+journal.LateMsMax, visit)
+			if !more {
+				return
+			}
+			if err != nil {
+				yield(nil, err)
 				return
 			}
 		}
-		yield(nil, fmt.Errorf("user %q: %w", user, err))
 	}
 }

@@ -3,7 +3,6 @@ package history
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"sync/atomic"
 
@@ -22,7 +21,7 @@ type CurrentEvent struct {
 // closing is the last closing of the board, as of one version of the settings.
 type closing struct {
 	version uint64
-	openMs  int64                 // the time of the last version with which the board was open
+	openMs  int64                 // the time of the last version under which the board was open
 	closed  *board.SettingsRecord // the version that closed it; nil if none has
 }
 
@@ -40,10 +39,11 @@ func (e *CurrentEvent) StartMs(ctx context.Context) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return store.EventStartMs(rule.jobs, math.MaxInt64), nil
+	return rule.EventStartMs(), nil
 }
 
-// Closing returns the version of the settings that has closed the event, and so fixed its result. Callers must not change it.
+// Closing returns the version of the settings that has closed the event, and so fixed its result.
+// The caller must not change it.
 // It returns nil if the board is open or paused, if an opening is planned, or if the event has not opened yet.
 func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, error) {
 	current := e.settings()
@@ -60,8 +60,11 @@ func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, erro
 		e.cached.Store(c)
 	}
 	startMs, err := e.StartMs(ctx)
-	if err != nil || c.openMs < startMs {
+	if err != nil {
 		return nil, err
+	}
+	if c.openMs < startMs { // the closing is that of an earlier event
+		return nil, nil
 	}
 	return c.closed, nil
 }
@@ -79,5 +82,5 @@ func lastClosing(versions []board.SettingsRecord) *closing {
 			c.closed = &v
 		}
 	}
-	return &closing{version: c.version}
+	return &closing{version: c.version} // the board has never been open
 }

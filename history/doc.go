@@ -1,16 +1,31 @@
-// Package history answers questions about the past from the journals of a board. It needs a store, and no actors. Times are Unix milliseconds.
+// Package history reads what has happened on a board from its journals, and decides what the public may see of it.
+// It needs a store, and no actors. Times are Unix milliseconds.
 //
-//	OfTile, OfUser     the placements of one tile or one user, newest first
-//	Placements         all placements of an area and a period, in time order; PublicPlacements without the hidden ones
-//	BoardAt, BoardNow  one picture, for programs that ask only once; a node uses package past
-//	HeatMaps           where people have painted in a period
-//	Painters           who has painted in an area
-//	Changes            what players have painted in an area, and over what
-//	Recent             the placements of the last minutes, on the whole board
-//	Follower, Stream   all placements in one order: the writer of the event journal, and its public reader
-//	Ranker             rankings of players and groups
-//	Rollback           which tiles a rollback has to write
+// These terms are used here and in the packages below:
+//   - A job is a change of many tiles by the staff. A clear sets them to colour 0, and a stamp puts a picture on them.
+//     A rollback takes placements back, and an undo takes a job back. The jobs are rows of the operators' shard.
+//   - A placement is public unless a job has taken it back. It is then hidden. Rule decides that.
+//   - An event is one round of painting, from an empty board to its end. A board can host several in a row.
+//   - The history of a tile or of a user is a linked list in the journals: each placement names the commit
+//     of the previous one.
 //
-// Begin with OfTile, which is the simplest. Then read Rule, which says what is public after rollbacks, clears and undos.
-// Visibility adds hidden events and open areas to it. Origin names the history that a derived file came from.
+// Begin with OfTile, which is the simplest reader. Then read Rule, and Visibility, which builds on it.
+//
+//	OfTile, OfUser            the placements of one tile or one user, newest first
+//	Placements                all placements of an area and a period, in time order
+//	PublicPlacements          the same, without what the public may not see
+//	BoardAt, BoardNow         one picture, for programs that ask only once; a node uses package past
+//	AffectedBy, CountChanged  what a job changes in the public past
+//	Sampler                   the times of a film's frames
+//	Origin, Witness           whether something was derived from this store's history, or from another
+//
+// The packages below build on this one:
+//
+//	past      the board at any time
+//	heat      heat maps
+//	painters  who has painted in an area, for moderators
+//	stream    all placements in one order, for the event stream
+//	ranking   rankings of players and groups
+//	jobplan   the tiles that a rollback, an undo or a stamp has to write
+//	verify    the check of the invariants
 package history

@@ -8,7 +8,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Extent returns a rectangle with every tile that may have a placement: the largest size that the board has had since its first one.
+// Extent returns a rectangle that contains every tile with a placement.
+// That is the largest size that the board has had since its first placement.
 // A board that shrinks only hides the tiles outside it, and they return when it grows.
 func Extent(ctx context.Context, st Reader) (board.Rect, error) {
 	records, err := store.ReadSettings(ctx, st, 1)
@@ -19,29 +20,32 @@ func Extent(ctx context.Context, st Reader) (board.Rect, error) {
 		return board.Rect{}, fmt.Errorf("history: read the settings: no version: %w", store.ErrNotFound)
 	}
 	present := records[len(records)-1].Bounds()
-	if UnionAfter(records, 0, (*board.Settings).Bounds) == present {
+	neverLarger := UnionAfter(records, 0, (*board.Settings).Bounds) == present
+	if neverLarger {
 		return present, nil
 	}
-	firstMs, _, used, err := Times(ctx, st)
-	if err != nil || !used {
+	firstMs, _, hasPlacements, err := Times(ctx, st)
+	if err != nil || !hasPlacements {
 		return present, err
 	}
 	return UnionAfter(records, firstMs-1, (*board.Settings).Bounds), nil
 }
 
-// UnionAfter returns the smallest rectangle that contains rectOf for all versions of the settings that were active after a time.
-// The last version always counts. records must be in order.
-func UnionAfter(records []board.SettingsRecord, afterMs int64, rectOf func(*board.Settings) board.Rect) (union board.Rect) {
+// UnionAfter calls rectOf with each version of the settings that was active after a time.
+// It returns the smallest rectangle that contains all results. records must be in order.
+func UnionAfter(records []board.SettingsRecord, afterMs int64, rectOf func(*board.Settings) board.Rect) board.Rect {
+	var union board.Rect
 	for i := range records {
-		if i == len(records)-1 || records[i+1].AtMs > afterMs {
+		alreadyReplaced := i+1 < len(records) && records[i+1].AtMs <= afterMs
+		if !alreadyReplaced {
 			union = union.Union(rectOf(&records[i].Settings))
 		}
 	}
 	return union
 }
 
-// SettingsAt returns the settings that were active at a time in Unix milliseconds, or the first ones for an earlier
-// time. records must hold all versions in order, and at least one.
+// SettingsAt returns the settings that were active at a time. For a time before the first version, it returns that.
+// records must hold all versions in order, and at least one.
 func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 	found := &records[0]
 	for i := range records {

@@ -10,12 +10,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Origin names the history that something was derived from. Every file outside the store has one.
+// Origin identifies the contents of the store that something was derived from. Every derived file has one.
 // A node uses such a file only if it computes the same Origin from its store.
 //
-// Epochs and versions are not enough. A store that was set back keeps its epoch, and may reach the same versions again.
-// So an Origin is a hash of the jobs, and of the last entry that was read of each journal.
-// An entry has times and random IDs, so it stands for all entries before it.
+// Epochs and versions are not enough. If an operator puts back an older copy of the store, the board keeps its epoch,
+// and may reach the same versions again. So an Origin is a hash of the jobs, and of the last entry that was read
+// of each journal. An entry has times and random IDs, so it stands for all entries before it.
 type Origin uint64
 
 // BoardOrigin returns the origin of an empty board.
@@ -24,7 +24,8 @@ func BoardOrigin(epoch uint64) Origin { return Origin(epoch) }
 // With returns the origin of something that was derived from both. The order matters.
 func (o Origin) With(other Origin) Origin {
 	both := binary.LittleEndian.AppendUint64(nil, uint64(o))
-	return Origin(xxhash.Sum64(binary.LittleEndian.AppendUint64(both, uint64(other))))
+	both = binary.LittleEndian.AppendUint64(both, uint64(other))
+	return Origin(xxhash.Sum64(both))
 }
 
 // JournalOrigin returns the origin of a journal up to a version. It is 0 if the journal lacks that version.
@@ -42,7 +43,8 @@ func JournalOrigin(ctx context.Context, st store.Journals, p store.Partition, ve
 }
 
 func entryOrigin(entry store.JournalEntry) Origin {
-	return Origin(entry.Version).With(Origin(xxhash.Sum64(entry.Value)))
+	content := Origin(xxhash.Sum64(entry.Value))
+	return Origin(entry.Version).With(content)
 }
 
 // Origin returns the origin of the first count jobs. It is 0 if the rule has fewer.
@@ -62,4 +64,7 @@ func originsOf(jobs []store.Job) []Origin {
 	return origins
 }
 
-func jobOrigin(j store.Job) Origin { return Origin(xxhash.Sum64(fmt.Append(nil, j))) }
+func jobOrigin(job store.Job) Origin {
+	text := fmt.Append(nil, job)
+	return Origin(xxhash.Sum64(text))
+}

@@ -12,17 +12,19 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// samplesPerFrame is how many commits Sampler.Pace reads at most for each frame of a film. More would make the film's speed more even.
+// samplesPerFrame is how many commits Sampler.Pace reads at most for each frame of a film.
+// More would make the film's speed more even.
 const samplesPerFrame = 16
 
-// Pace has the times of an even sample of placements, in Unix milliseconds and ascending.
+// Pace has the times of an even sample of placements, ascending.
 // A film that follows it shows about as many placements in each frame, and skips the times when nobody painted.
 type Pace []int64
 
-// Frames returns the times of count frames, at least two. The first is fromMs and the last is toMs, which must enclose the pace.
-// An empty pace spaces them by the clock.
+// Frames returns the times of count frames, at least two. The first is fromMs and the last is toMs.
+// These two must enclose the pace. If the pace is empty, the frames are evenly spaced in time.
 func (p Pace) Frames(fromMs, toMs int64, count int) []int64 {
-	times, steps := []int64{fromMs}, count-1
+	times := []int64{fromMs}
+	steps := count - 1
 	for i := 1; i < steps; i++ {
 		if len(p) == 0 {
 			times = append(times, fromMs+(toMs-fromMs)*int64(i)/int64(steps))
@@ -33,63 +35,69 @@ func (p Pace) Frames(fromMs, toMs int64, count int) []int64 {
 	return append(times, toMs)
 }
 
-// thinned returns every nth time, so that no more than limit remain. n is a power of two, so new placements rarely change earlier times.
-func (p Pace) thinned(limit int) (kept Pace) {
-	n := strideFor(len(p), limit)
-	for i := n - 1; i < len(p); i += n {
+// thinned returns every nth time, so that no more than limit remain.
+// n is a power of two, so new placements rarely change the earlier times.
+func (p Pace) thinned(limit int) Pace {
+	var kept Pace
+	stride := strideFor(len(p), limit)
+	for i := stride - 1; i < len(p); i += stride {
 		kept = append(kept, p[i])
 	}
 	return kept
 }
 
-// strideFor returns the smallest power of two n for which every nth of count things makes no more than limit.
+// strideFor returns the smallest power of two for which count/stride is at most limit.
 func strideFor(count, limit int) int {
-	n := 1
-	for count/n > limit {
-		n *= 2
+	stride := 1
+	for count/stride > limit {
+		stride *= 2
 	}
-	return n
+	return stride
 }
 
 // Sampler finds the pace of a board.
 type Sampler struct {
 	Store   Reader
 	Rules   *RuleCache
-	Readers int // reads at once
+	Readers int // how many reads it makes at once
 }
 
-// FilmTimes returns up to limit times that divide a period of the whole board into parts with about as many placements.
-// They stay the same while people paint, until the placements have doubled. So caches can keep the boards of these times.
-func (m Sampler) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error) {
-	pace, err := m.Pace(ctx, Span{FromMs: fromMs, ToMs: toMs + 1, Rect: everywhere}, limit)
+// FilmTimes returns up to limit times that divide a period into parts with about as many placements on the whole board.
+// They stay the same while people paint, until the placements have doubled. So caches can keep those past boards.
+func (s Sampler) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error) {
+	span := Span{FromMs: fromMs, ToMs: toMs + 1, Rect: board.Everywhere()}
+	pace, err := s.Pace(ctx, span, limit)
 	return pace.thinned(limit), err
 }
 
-// Pace samples the players' public placements for a film with this many frames. The span needs an end and a valid rectangle.
-// Stamps and rollbacks do not count.
+// Pace samples the players' public placements for a film with this many frames. Stamps and rollbacks do not count.
+// The span needs an end and a valid rectangle.
 //
 // Cost: a few reads for each block, and up to samplesPerFrame for each frame, however long the history is.
-func (m Sampler) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
-	rule, err := m.Rules.Current(ctx)
+func (s Sampler) Pace(ctx context.Context, span Span, frames int) (Pace, error) {
+	rule, err := s.Rules.Current(ctx)
 	if err != nil {
 		return nil, err
 	}
-	commits, err := m.sampleCommits(ctx, s, frames*samplesPerFrame)
+	commits, err := s.sampleCommits(ctx, span, frames*samplesPerFrame)
 	if err != nil {
 		return nil, fmt.Errorf("history: pace: %w", err)
 	}
 	var pace Pace
 	var mu sync.Mutex // guards pace
-	err = worker.InParallel(m.Readers, len(commits), func(i int) error {
-		commit, err := journal.ReadCommit(ctx, m.Store, commits[i])
+	err = worker.InParallel(s.Readers, len(commits), func(i int) error {
+		commit, err := journal.ReadCommit(ctx, s.Store, commits[i])
+		if err != nil {
+			return err
+		}
 		mu.Lock()
 		defer mu.Unlock()
-		for _, placement := range commit.Placements {
-			if s.Contains(&placement) && ByPlayer(&placement) && rule.Public(&placement) {
-				pace = append(pace, placement.AtMs)
+		for _, p := range commit.Placements {
+			if span.Contains(&p) && ByPlayer(&p) && rule.Public(&p) {
+				pace = append(pace, p.AtMs)
 			}
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("history: pace: %w", err)
@@ -98,50 +106,62 @@ func (m Sampler) Pace(ctx context.Context, s Span, frames int) (Pace, error) {
 	return pace, nil
 }
 
-// sampleCommits returns every nth commit of a span, so that about limit remain at most.
-func (m Sampler) sampleCommits(ctx context.Context, s Span, limit int) (sample []board.CommitRef, _ error) {
-	blocks, err := BlocksOf(ctx, m.Store, s.Rect)
+// versionRange is the commits from first up to, but not including, end.
+type versionRange struct{ first, end uint64 }
+
+// sampleCommits returns every nth commit of a span, so that not many more than limit remain.
+func (s Sampler) sampleCommits(ctx context.Context, span Span, limit int) ([]board.CommitRef, error) {
+	blocks, err := BlocksOf(ctx, s.Store, span.Rect)
 	if err != nil {
 		return nil, err
 	}
-	firsts, ends := make([]uint64, len(blocks)), make([]uint64, len(blocks))
-	err = worker.InParallel(m.Readers, len(blocks), func(i int) (err error) {
-		firsts[i], ends[i], err = commitsOf(ctx, m.Store, blocks[i], s)
+	ranges := make([]versionRange, len(blocks))
+	err = worker.InParallel(s.Readers, len(blocks), func(i int) (err error) {
+		ranges[i], err = s.versionsOf(ctx, blocks[i], span)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 	total := 0
-	for i := range blocks {
-		total += int(ends[i] - firsts[i])
+	for _, versions := range ranges {
+		total += int(versions.end - versions.first)
 	}
-	n := uint64(strideFor(total, limit))
-	for i, b := range blocks {
+	stride := uint64(strideFor(total, limit))
+	var sample []board.CommitRef
+	for i, block := range blocks {
 		// Each block begins at another offset. Otherwise the sample would have the first commit of every block.
-		offset := uint64(b) * 0x9e3779b97f4a7c15 >> 32 % n
-		for version := firsts[i] + offset; version < ends[i]; version += n {
-			sample = append(sample, board.CommitRef{Block: b, Version: version})
+		offset := hashBlock(block) % stride
+		for version := ranges[i].first + offset; version < ranges[i].end; version += stride {
+			sample = append(sample, board.CommitRef{Block: block, Version: version})
 		}
 	}
 	return sample, nil
 }
 
-// commitsOf returns roughly which commits of a block belong to a span's time: from first up to, but not including, end.
-// It searches only if the journal reaches beyond the span.
-func commitsOf(ctx context.Context, st Reader, b board.BlockID, s Span) (first, end uint64, _ error) {
-	head, err := st.Head(ctx, store.Block(b))
+// hashBlock spreads the IDs of blocks evenly over 32 bits (Fibonacci hashing).
+func hashBlock(block board.BlockID) uint64 { return (uint64(block) * 0x9e3779b97f4a7c15) >> 32 }
+
+// versionsOf returns roughly which commits of a block belong to a span's period.
+// A span often covers the whole journal. So it looks at the first and the last commit before it searches.
+func (s Sampler) versionsOf(ctx context.Context, block board.BlockID, span Span) (versionRange, error) {
+	head, err := s.Store.Head(ctx, store.Block(block))
 	if err != nil || head.Version == 0 {
-		return 0, 0, err
+		return versionRange{}, err
 	}
-	if first, err = journal.SearchTime(ctx, st, b, 1, 2, s.FromMs); err == nil && first > 1 {
-		first, err = journal.SearchTime(ctx, st, b, first, head.Version+1, s.FromMs)
+	newest := head.Version
+
+	first, err := journal.SearchTime(ctx, s.Store, block, 1, 2, span.FromMs)
+	if err == nil && first > 1 { // the journal begins before the span
+		first, err = journal.SearchTime(ctx, s.Store, block, first, newest+1, span.FromMs)
 	}
 	if err != nil {
-		return 0, 0, err
+		return versionRange{}, err
 	}
-	if end, err = journal.SearchTime(ctx, st, b, head.Version, head.Version+1, s.ToMs); err == nil && end == head.Version {
-		end, err = journal.SearchTime(ctx, st, b, first, end, s.ToMs)
+
+	end, err := journal.SearchTime(ctx, s.Store, block, newest, newest+1, span.ToMs)
+	if err == nil && end == newest { // the journal continues after the span
+		end, err = journal.SearchTime(ctx, s.Store, block, first, newest, span.ToMs)
 	}
-	return first, max(first, end), err
+	return versionRange{first: first, end: max(first, end)}, err
 }

@@ -14,7 +14,7 @@ type Picture struct {
 	Colours []board.Colour // row by row, Rect.Width*Rect.Height
 }
 
-// NewPicture returns an untouched board.
+// NewPicture returns a picture in which all tiles have colour 0.
 func NewPicture(r board.Rect) *Picture {
 	return &Picture{Rect: r, Colours: make([]board.Colour, r.Width*r.Height)}
 }
@@ -37,59 +37,69 @@ func (p *Picture) At(at board.Point) board.Colour {
 // Draw copies the part of a chunk that lies in the picture.
 func (p *Picture) Draw(chunk board.ChunkID, tiles *board.Tiles) {
 	part := chunk.Rect().Intersect(p.Rect)
-	for y := part.Y; part.Valid() && y < part.Y+part.Height; y++ {
+	if !part.Valid() {
+		return
+	}
+	for y := part.Y; y < part.Y+part.Height; y++ {
 		first := board.Point{X: part.X, Y: y}
-		copy(p.Colours[p.index(first):][:part.Width], tiles[first.Tile():])
+		start := p.index(first)
+		copy(p.Colours[start:start+part.Width], tiles[first.Tile():])
 	}
 }
 
-func (p *Picture) index(at board.Point) int { return (at.Y-p.Rect.Y)*p.Rect.Width + at.X - p.Rect.X }
+// index returns the position of a tile in Colours.
+func (p *Picture) index(at board.Point) int {
+	row, column := at.Y-p.Rect.Y, at.X-p.Rect.X
+	return row*p.Rect.Width + column
+}
 
-// BoardAt returns the board at a time, with what was rolled back later. Each tile shows its last placement, in journal order, with that timestamp or an
-// earlier one. The rectangle must be valid.
+// BoardAt returns a valid rectangle of the board as it really was at a time. It includes what was rolled back later.
+// Each tile shows its last placement, in journal order, with that timestamp or an earlier one.
 //
-// Cost: it reads the whole journal of each block that overlaps the rectangle, about half a microsecond a placement, one
-// block after the other: 2 MiB of memory beside the picture. Callers should cache the result.
-func BoardAt(ctx context.Context, j Reader, r board.Rect, atMs int64) (*Picture, error) {
-	blocks, err := BlocksOf(ctx, j, r)
+// Cost: it reads the whole journal of each block that overlaps the rectangle, so callers should cache the result.
+// That takes about half a microsecond for each placement, and 2 MiB of memory besides the picture.
+func BoardAt(ctx context.Context, st Reader, rect board.Rect, atMs int64) (*Picture, error) {
+	blocks, err := BlocksOf(ctx, st, rect)
 	if err != nil {
 		return nil, err
 	}
-	out := NewPicture(r)
-	for _, b := range blocks {
-		for commit, err := range store.ScanCommits(ctx, j, b, 1) {
+	picture := NewPicture(rect)
+	for _, block := range blocks {
+		for commit, err := range store.ScanCommits(ctx, st, block, 1) {
 			if err != nil {
-				return nil, fmt.Errorf("history: %v: %w", store.Block(b), err)
+				return nil, fmt.Errorf("history: %v: %w", store.Block(block), err)
 			}
 			for i := range commit.Placements {
-				if p := &commit.Placements[i]; p.AtMs <= atMs {
-					out.Set(p.Point(), p.Colour)
+				p := &commit.Placements[i]
+				if p.AtMs <= atMs {
+					picture.Set(p.Point(), p.Colour)
 				}
 			}
 		}
 	}
-	return out, nil
+	return picture, nil
 }
 
-// BoardNow returns the newest board. The rectangle must be valid.
+// BoardNow returns a valid rectangle of the newest board.
 //
-// Cost: it reads the newest snapshot of each block that overlaps the rectangle, and the journal after it, however long the history is.
-func BoardNow(ctx context.Context, j Reader, r board.Rect) (*Picture, error) {
-	blocks, err := BlocksOf(ctx, j, r)
+// Cost: it reads the newest snapshot of each block that overlaps the rectangle, and the journal after it.
+// So it takes no longer on a board with a long history.
+func BoardNow(ctx context.Context, st Reader, rect board.Rect) (*Picture, error) {
+	blocks, err := BlocksOf(ctx, st, rect)
 	if err != nil {
 		return nil, err
 	}
-	out := NewPicture(r)
-	for _, b := range blocks {
-		state, _, err := store.ReplayBlock(ctx, j, b)
+	picture := NewPicture(rect)
+	for _, block := range blocks {
+		state, _, err := store.ReplayBlock(ctx, st, block)
 		if err != nil {
 			return nil, fmt.Errorf("history: %w", err)
 		}
-		for chunkIndex, c := range state.Chunks {
-			if c != nil {
-				out.Draw(b.Chunk(chunkIndex), &c.Tiles)
+		for i, chunk := range state.Chunks {
+			if chunk != nil {
+				picture.Draw(block.Chunk(i), &chunk.Tiles)
 			}
 		}
 	}
-	return out, nil
+	return picture, nil
 }

@@ -19,17 +19,20 @@ type Span struct {
 
 // Contains reports whether the placement belongs to the span.
 func (s *Span) Contains(p *board.Placement) bool {
-	return p.AtMs >= s.FromMs && (s.ToMs == 0 || p.AtMs < s.ToMs) && (s.Rect == board.Rect{} || s.Rect.Contains(p.Point()))
+	inPeriod := p.AtMs >= s.FromMs && (s.ToMs == 0 || p.AtMs < s.ToMs)
+	return inPeriod && (s.everywhere() || s.Rect.Contains(p.Point()))
 }
 
-// Placements yields the placements of a span in time order. Within a block it keeps the journal's order, so a chunk's
-// sequences always ascend. It ignores commits made after it opens a journal.
+func (s *Span) everywhere() bool { return s.Rect == board.Rect{} }
+
+// Placements yields the placements of a span in time order. Within a block it keeps the journal's order,
+// so a chunk's sequences always ascend. It ignores commits made after it opens a journal.
 //
-// Cost: about a microsecond a placement of the journals read, whether it is in the span or not, and 100 KiB
-// of memory a block that has placements in the rectangle. Only blocks that overlap the rectangle are read.
-func Placements(ctx context.Context, j Reader, s Span) iter.Seq2[board.Placement, error] {
+// Cost: it reads the whole journal of each block that overlaps the rectangle.
+// That takes about a microsecond for each placement, and 100 KiB of memory for each block.
+func Placements(ctx context.Context, st Reader, span Span) iter.Seq2[board.Placement, error] {
 	return func(yield func(board.Placement, error) bool) {
-		cursors, err := openCursors(ctx, j, &s)
+		cursors, err := openCursors(ctx, st, &span)
 		defer func() {
 			for _, c := range cursors {
 				c.stop()
@@ -41,17 +44,17 @@ func Placements(ctx context.Context, j Reader, s Span) iter.Seq2[board.Placement
 		}
 		heap := newCursorHeap(cursors)
 		for len(heap) > 0 {
-			c := heap[0]
-			p := &c.commit.Placements[c.index]
-			if s.Contains(p) && !yield(*p, nil) {
+			earliest := heap[0]
+			p := earliest.placement()
+			if span.Contains(p) && !yield(*p, nil) {
 				return
 			}
-			more, err := c.next()
+			more, err := earliest.next()
 			if err != nil {
 				yield(board.Placement{}, err)
 				return
 			}
-			if !more {
+			if !more { // replace the finished cursor with the last one
 				heap[0] = heap[len(heap)-1]
 				heap = heap[:len(heap)-1]
 			}
@@ -60,19 +63,20 @@ func Placements(ctx context.Context, j Reader, s Span) iter.Seq2[board.Placement
 	}
 }
 
-// openCursors returns a cursor at the first placement of each block of the span. The caller stops them, also after an error.
-func openCursors(ctx context.Context, j Reader, s *Span) ([]*cursor, error) {
-	blocks, err := j.Blocks(ctx)
+// openCursors returns a cursor at the first placement of each block of the span.
+// The caller stops them, also after an error.
+func openCursors(ctx context.Context, st Reader, span *Span) ([]*blockCursor, error) {
+	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("history: list blocks: %w", err)
 	}
-	var cursors []*cursor
-	for _, b := range blocks {
-		if (s.Rect != board.Rect{}) && !s.Rect.Overlaps(b.Rect()) {
+	var cursors []*blockCursor
+	for _, block := range blocks {
+		if !span.everywhere() && !span.Rect.Overlaps(block.Rect()) {
 			continue
 		}
-		c := &cursor{block: b, commit: &store.JournalCommit{}}
-		c.pull, c.stop = iter.Pull2(store.ScanCommits(ctx, j, b, 1))
+		c := &blockCursor{block: block, commit: &store.JournalCommit{}}
+		c.pull, c.stop = iter.Pull2(store.ScanCommits(ctx, st, block, 1))
 		more, err := c.next()
 		if err != nil {
 			c.stop()
@@ -87,18 +91,20 @@ func openCursors(ctx context.Context, j Reader, s *Span) ([]*cursor, error) {
 	return cursors, nil
 }
 
-// cursor walks one block's journal.
-type cursor struct {
-	block  board.BlockID
-	pull   func() (*store.JournalCommit, error, bool)
-	stop   func()
-	commit *store.JournalCommit
-	index  int   // of the current placement in commit
-	keyMs  int64 // the latest timestamp seen so far, by which cursors are merged
+// blockCursor walks through the placements of one block's journal.
+type blockCursor struct {
+	block    board.BlockID
+	pull     func() (*store.JournalCommit, error, bool)
+	stop     func()
+	commit   *store.JournalCommit
+	index    int   // of the current placement in commit
+	latestMs int64 // the latest timestamp so far, by which the cursors are merged
 }
 
+func (c *blockCursor) placement() *board.Placement { return &c.commit.Placements[c.index] }
+
 // next advances to the next placement, and returns false at the end.
-func (c *cursor) next() (bool, error) {
+func (c *blockCursor) next() (bool, error) {
 	c.index++
 	for c.index >= len(c.commit.Placements) {
 		commit, err, ok := c.pull()
@@ -108,16 +114,17 @@ func (c *cursor) next() (bool, error) {
 		if !ok {
 			return false, nil
 		}
-		c.commit, c.index = commit, 0
+		c.commit = commit
+		c.index = 0
 	}
-	c.keyMs = max(c.keyMs, c.commit.Placements[c.index].AtMs)
+	c.latestMs = max(c.latestMs, c.placement().AtMs)
 	return true, nil
 }
 
-// cursorHeap is a min-heap of cursors, by keyMs and block.
-type cursorHeap []*cursor
+// cursorHeap is a min-heap of cursors, by latestMs and then by block.
+type cursorHeap []*blockCursor
 
-func newCursorHeap(cursors []*cursor) cursorHeap {
+func newCursorHeap(cursors []*blockCursor) cursorHeap {
 	h := cursorHeap(slices.Clone(cursors))
 	for i := len(h)/2 - 1; i >= 0; i-- {
 		h.siftDown(i)
@@ -125,18 +132,23 @@ func newCursorHeap(cursors []*cursor) cursorHeap {
 	return h
 }
 
-func (h cursorHeap) before(i, j int) bool {
-	return h[i].keyMs < h[j].keyMs || h[i].keyMs == h[j].keyMs && h[i].block < h[j].block
+func (h cursorHeap) less(i, j int) bool {
+	if h[i].latestMs != h[j].latestMs {
+		return h[i].latestMs < h[j].latestMs
+	}
+	return h[i].block < h[j].block
 }
 
 // siftDown moves the cursor at index i down to restore the heap order.
 func (h cursorHeap) siftDown(i int) {
 	for {
 		least := i
-		for child := 2*i + 1; child <= 2*i+2 && child < len(h); child++ {
-			if h.before(child, least) {
-				least = child
-			}
+		left, right := 2*i+1, 2*i+2
+		if left < len(h) && h.less(left, least) {
+			least = left
+		}
+		if right < len(h) && h.less(right, least) {
+			least = right
 		}
 		if least == i {
 			return
@@ -146,33 +158,41 @@ func (h cursorHeap) siftDown(i int) {
 	}
 }
 
-// Times returns the approximate times of the first and last placement. It reads only each journal's first and last
-// commit. ok is false if there are no placements.
-func Times(ctx context.Context, j Reader) (firstMs, lastMs int64, ok bool, err error) {
-	blocks, err := j.Blocks(ctx)
+// Times returns the approximate times of the first and the last placement. ok is false if there are no placements.
+// It reads only the first and the last commit of each journal.
+func Times(ctx context.Context, st Reader) (firstMs, lastMs int64, ok bool, err error) {
+	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return 0, 0, false, fmt.Errorf("history: list blocks: %w", err)
 	}
-	for _, b := range blocks {
-		head, err := j.Head(ctx, store.Block(b))
+	var times []int64
+	for _, block := range blocks {
+		head, err := st.Head(ctx, store.Block(block))
 		if err != nil {
-			return 0, 0, false, fmt.Errorf("history: head of %v: %w", store.Block(b), err)
+			return 0, 0, false, fmt.Errorf("history: head of %v: %w", store.Block(block), err)
 		}
 		for _, version := range []uint64{1, head.Version} {
-			for commit, err := range store.Commits(ctx, j, b, version) {
-				if err != nil {
-					return 0, 0, false, fmt.Errorf("history: %v: %w", store.Block(b), err)
-				}
-				for i := range commit.Placements {
-					atMs := commit.Placements[i].AtMs
-					if !ok {
-						firstMs, lastMs, ok = atMs, atMs, true
-					}
-					firstMs, lastMs = min(firstMs, atMs), max(lastMs, atMs)
-				}
-				break
+			placements, err := placementsOfCommit(ctx, st, block, version)
+			if err != nil {
+				return 0, 0, false, fmt.Errorf("history: %v: %w", store.Block(block), err)
+			}
+			for i := range placements {
+				times = append(times, placements[i].AtMs)
 			}
 		}
 	}
-	return firstMs, lastMs, ok, nil
+	if len(times) == 0 {
+		return 0, 0, false, nil
+	}
+	return slices.Min(times), slices.Max(times), true, nil
+}
+
+// placementsOfCommit returns the placements of a commit, or none if the journal ends before it.
+func placementsOfCommit(
+	ctx context.Context, st Reader, block board.BlockID, version uint64,
+) ([]board.Placement, error) {
+	for commit, err := range store.Commits(ctx, st, block, version) {
+		return commit.Placements, err
+	}
+	return nil, nil
 }

@@ -18,7 +18,7 @@ type Reader interface {
 	Head(ctx context.Context, p store.Partition) (store.Head, error)
 }
 
-// Store is the part of a store that is needed to write what is derived from the journals: checkpoints and the event stream.
+// Store is a Reader that can also write what is derived from the journals: checkpoints and the event stream.
 type Store interface {
 	Reader
 	store.CommitWriter
@@ -27,13 +27,15 @@ type Store interface {
 }
 
 // BlocksOf returns the blocks that overlap a valid rectangle.
-func BlocksOf(ctx context.Context, j Reader, r board.Rect) ([]board.BlockID, error) {
-	if !r.Valid() {
-		return nil, fmt.Errorf("history: the rectangle (%d,%d %dx%d) does not lie within 0..%d", r.X, r.Y, r.Width, r.Height, board.SideMax-1)
+func BlocksOf(ctx context.Context, st Reader, rect board.Rect) ([]board.BlockID, error) {
+	if !rect.Valid() {
+		return nil, fmt.Errorf("history: the rectangle (%d,%d %dx%d) does not lie within 0..%d",
+			rect.X, rect.Y, rect.Width, rect.Height, board.SideMax-1)
 	}
-	blocks, err := j.Blocks(ctx)
+	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("history: list blocks: %w", err)
 	}
-	return slices.DeleteFunc(blocks, func(b board.BlockID) bool { return !r.Overlaps(b.Rect()) }), nil
+	outside := func(b board.BlockID) bool { return !rect.Overlaps(b.Rect()) }
+	return slices.DeleteFunc(blocks, outside), nil
 }

@@ -11,81 +11,95 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Rule says which placements are public after operators' jobs. Rollbacks and all public readers use it, so they agree.
+// Rule says which placements are public after some jobs. Rollbacks and all public readers use it, so they agree.
+// A Rule is immutable.
 //
 // A tile shows its newest public placement, or colour 0 if it has none.
-//   - A user's placement and an imported one are public unless an active rollback selects them by rectangle, users and time.
-//   - A clear is a public placement of colour 0 on every tile of its rectangle, unless an active rollback of everybody's
-//     placements selects it. On each tile, the clear takes effect at its journal record. A tile that already had
-//     colour 0 has no such record, so the job's start time is used.
+//   - A job is active unless an active undo names it. So an undo can be undone.
+//   - A user's placement is public unless an active rollback selects it by rectangle, users and time.
+//     The same holds for an imported placement.
+//   - An active clear is a public placement of colour 0 on every tile of its rectangle, unless an active rollback
+//     of everybody's placements selects it. On each tile, the clear takes effect at its journal record.
+//     A tile that already had colour 0 has no such record, so there it takes effect at the job's start.
 //   - A stamp is like a clear, with colours. It has a record on every tile that it covers.
 //   - What rollbacks and undos write is not public. These writes only make the board show what this rule says.
-//   - A job is active unless an active undo names it. So an undo can be undone.
+//   - What an unknown job has written is public, unless an active rollback of everybody's placements selects it.
 //
-// The order of rollbacks therefore makes no difference. A placement that two rollbacks select comes back when both are
-// undone. An operator's write whose job is not known is treated like a placement. A Rule never changes.
+// So the order of rollbacks makes no difference. A placement that two rollbacks select returns when both are undone.
 type Rule struct {
-	jobs    []store.Job                   // all, oldest first
-	lastEnd *store.Job                    // the one that ended the previous event; nil during the first
-	known   map[uint64]bool               // numbers of the jobs that overlap the rectangle
-	clears  map[uint64]*store.Job         // the active ones, by number
-	stamps  map[uint64]*store.Job         // the same for stamps
-	ofAll   []*store.Job                  // the active rollbacks of everybody's placements
-	ofUser  map[board.UserID][]*store.Job // the other active rollbacks, by the user they revert
-	origins func() []Origin               // see originsOf
+	jobs    []store.Job     // all, oldest first
+	known   map[uint64]bool // the numbers of the jobs that overlap the rule's rectangle
+	lastEnd *store.Job      // the job that ended the previous event; nil during the first event
+	origins func() []Origin // returns originsOf(jobs), which it computes once
+
+	// The active jobs.
+	clears          map[uint64]*store.Job         // by number
+	stamps          map[uint64]*store.Job         // by number
+	rollbacksOfAll  []*store.Job                  // those that select everybody's placements
+	rollbacksOfUser map[board.UserID][]*store.Job // the others, by each user whom they name
 }
 
-// everywhere contains every board.
-var everywhere = board.Everywhere()
+const (
+	// Never is later than all times. It stands for the time of something that has not happened.
+	Never int64 = math.MaxInt64
+
+	// noUser is the author of what a job writes. Only a rollback of everybody's placements selects that.
+	noUser board.UserID = ""
+)
 
 // NewRule returns the rule after these jobs, which are given oldest first.
-func NewRule(jobs []store.Job) *Rule { return NewRuleWithin(jobs, everywhere) }
+func NewRule(jobs []store.Job) *Rule { return NewRuleWithin(jobs, board.Everywhere()) }
 
-// NewRuleWithin returns a rule that is valid only for the tiles of a rectangle.
+// NewRuleWithin is like NewRule, but the rule is valid only for the tiles of a rectangle.
 func NewRuleWithin(jobs []store.Job, rect board.Rect) *Rule {
-	r := &Rule{jobs: jobs, known: map[uint64]bool{}, clears: map[uint64]*store.Job{}, stamps: map[uint64]*store.Job{}, ofUser: map[board.UserID][]*store.Job{}}
-	r.origins = sync.OnceValue(func() []Origin { return originsOf(jobs) })
-	undos := map[uint64][]*store.Job{} // by the number of the job that they name
-	for i := range jobs {
-		if j := &jobs[i]; j.Undoes != 0 {
-			undos[j.Undoes] = append(undos[j.Undoes], j)
-		}
+	r := &Rule{
+		jobs:            jobs,
+		known:           map[uint64]bool{},
+		origins:         sync.OnceValue(func() []Origin { return originsOf(jobs) }),
+		clears:          map[uint64]*store.Job{},
+		stamps:          map[uint64]*store.Job{},
+		rollbacksOfUser: map[board.UserID][]*store.Job{},
 	}
-	var active func(j *store.Job) bool
-	active = func(j *store.Job) bool { return !slices.ContainsFunc(undos[j.Number], active) }
+	undos := indexUndos(jobs)
 	for i := range jobs {
-		j := &jobs[i]
-		if j.EndsEvent != 0 {
-			r.lastEnd = j
+		job := &jobs[i]
+		if job.EndsEvent != 0 {
+			r.lastEnd = job
 		}
-		if !j.Rect.Overlaps(rect) {
+		if !job.Rect.Overlaps(rect) {
 			continue
 		}
-		r.known[j.Number] = true
-		switch {
-		case j.Undoes != 0 || !active(j):
-		case j.Clears:
-			r.clears[j.Number] = j
-		case j.Stamp != "":
-			r.stamps[j.Number] = j
-		case len(j.Users) == 0:
-			r.ofAll = append(r.ofAll, j)
-		default:
-			for _, user := range j.Users {
-				r.ofUser[user] = append(r.ofUser[user], j)
-			}
+		r.known[job.Number] = true
+		if job.Undoes == 0 && undos.isActive(job) {
+			r.addActive(job)
 		}
 	}
 	return r
 }
 
+// addActive adds an active clear, stamp or rollback.
+func (r *Rule) addActive(job *store.Job) {
+	switch {
+	case job.Clears:
+		r.clears[job.Number] = job
+	case job.Stamp != "":
+		r.stamps[job.Number] = job
+	case len(job.Users) == 0:
+		r.rollbacksOfAll = append(r.rollbacksOfAll, job)
+	default:
+		for _, user := range job.Users {
+			r.rollbacksOfUser[user] = append(r.rollbacksOfUser[user], job)
+		}
+	}
+}
+
 // Within returns a copy that is valid only for the tiles of a rectangle, and faster there.
 func (r *Rule) Within(rect board.Rect) *Rule {
-	outside := func(j *store.Job) bool { return !j.Rect.Overlaps(rect) }
+	outside := func(job *store.Job) bool { return !job.Rect.Overlaps(rect) }
 	part := *r
-	part.ofAll = slices.DeleteFunc(slices.Clone(r.ofAll), outside)
+	part.rollbacksOfAll = slices.DeleteFunc(slices.Clone(r.rollbacksOfAll), outside)
 	part.clears = maps.Clone(r.clears)
-	maps.DeleteFunc(part.clears, func(_ uint64, j *store.Job) bool { return outside(j) })
+	maps.DeleteFunc(part.clears, func(_ uint64, job *store.Job) bool { return outside(job) })
 	return &part
 }
 
@@ -95,77 +109,88 @@ func (r *Rule) Jobs() []store.Job { return r.jobs }
 // Knows reports whether the rule includes the job with a number.
 func (r *Rule) Knows(number uint64) bool { return r.known[number] }
 
-// Version returns a number that grows with each change of the rule. It is the same on all nodes, because jobs are never deleted.
+// ChangedSince returns the rollbacks, clears and stamps that were started or undone after an older rule.
+func (r *Rule) ChangedSince(older *Rule) []*store.Job {
+	var changed []*store.Job
+	for i := range r.jobs {
+		number := r.jobs[i].Number
+		if older.Knows(number) {
+			continue
+		}
+		if original := OriginalJob(r.jobs, number); original != nil {
+			changed = append(changed, original)
+		}
+	}
+	return changed
+}
+
+// Version returns a number that grows with each change of the rule.
+// It is the same on all nodes, because jobs are never deleted.
 func (r *Rule) Version() int { return len(r.jobs) }
 
 // Public reports whether everybody may see a placement.
 func (r *Rule) Public(p *board.Placement) bool {
-	switch {
-	case InUserHistory(p):
+	if InUserHistory(p) {
 		return !r.RolledBack(p.User, p.Point(), p.AtMs)
-	case !r.known[p.JobNumber()]:
-		return !r.RolledBack("", p.Point(), p.AtMs)
 	}
-	job := r.painting(p.JobNumber())
-	return job != nil && !r.RolledBack("", p.Point(), job.AtMs)
+	if !r.Knows(p.JobNumber()) {
+		return !r.RolledBack(noUser, p.Point(), p.AtMs)
+	}
+	job := r.activeClearOrStamp(p.JobNumber())
+	return job != nil && !r.RolledBack(noUser, p.Point(), job.AtMs)
 }
 
-// painting returns the active clear or stamp with a number, or nil.
-func (r *Rule) painting(number uint64) *store.Job { return cmp.Or(r.clears[number], r.stamps[number]) }
+// activeClearOrStamp returns the job with a number if it is an active clear or stamp. Otherwise it returns nil.
+func (r *Rule) activeClearOrStamp(number uint64) *store.Job {
+	return cmp.Or(r.clears[number], r.stamps[number])
+}
 
-// RolledBack reports whether an active rollback selects what a user placed on a tile; the user is "" for operators'
-// writes.
+// RolledBack reports whether an active rollback selects what a user placed on a tile at a time.
 func (r *Rule) RolledBack(user board.UserID, at board.Point, atMs int64) bool {
-	covers := func(j *store.Job) bool { return j.Covers(at, atMs) }
-	return slices.ContainsFunc(r.ofAll, covers) || slices.ContainsFunc(r.ofUser[user], covers)
+	covers := func(job *store.Job) bool { return job.Covers(at, atMs) }
+	return slices.ContainsFunc(r.rollbacksOfAll, covers) || slices.ContainsFunc(r.rollbacksOfUser[user], covers)
 }
 
-// Cleared reports whether the tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
+// Cleared reports whether a tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
 func (r *Rule) Cleared(at board.Point, atMs int64) bool {
-	return r.NextClearMs(at, atMs) != math.MaxInt64
+	return r.NextClearMs(at, atMs) != Never
 }
 
-// NextClearMs returns the time of the first such clear, or math.MaxInt64.
+// NextClearMs returns when a tile was first cleared at or after atMs, or Never.
+// It ignores the clears that were undone or rolled back.
 func (r *Rule) NextClearMs(at board.Point, atMs int64) int64 {
-	first := int64(math.MaxInt64)
-	for _, c := range r.clears {
-		if c.AtMs >= atMs && c.Rect.Contains(at) && !r.RolledBack("", at, c.AtMs) {
-			first = min(first, c.AtMs)
+	firstMs := Never
+	for _, job := range r.clears {
+		if job.AtMs >= atMs && r.clearsTile(job, at) {
+			firstMs = min(firstMs, job.AtMs)
 		}
 	}
-	return first
+	return firstMs
 }
 
-// LastClear returns when the newest clear of a tile began that was neither undone nor rolled back.
-// ok is false if there is none.
+// LastClear returns when a tile was last cleared. It ignores the clears that were undone or rolled back.
+// ok is false if there is no other.
 func (r *Rule) LastClear(at board.Point) (atMs int64, ok bool) {
-	for _, c := range r.clears {
-		if c.Rect.Contains(at) && !r.RolledBack("", at, c.AtMs) {
-			atMs, ok = max(atMs, c.AtMs), true
+	for _, job := range r.clears {
+		if r.clearsTile(job, at) {
+			atMs = max(atMs, job.AtMs)
+			ok = true
 		}
 	}
 	return atMs, ok
 }
 
-// ClearsWithin reports whether an active clear began within j's time range.
-func (r *Rule) ClearsWithin(j *store.Job) bool {
-	for _, c := range r.clears {
-		if c.AtMs >= j.SinceMs && c.AtMs <= j.EndMs() {
+// clearsTile reports whether a clear covers a tile, and was not rolled back there.
+func (r *Rule) clearsTile(job *store.Job, at board.Point) bool {
+	return job.Rect.Contains(at) && !r.RolledBack(noUser, at, job.AtMs)
+}
+
+// HasClearBetween reports whether an active clear began in a period. Both ends are included.
+func (r *Rule) HasClearBetween(firstMs, lastMs int64) bool {
+	for _, job := range r.clears {
+		if firstMs <= job.AtMs && job.AtMs <= lastMs {
 			return true
 		}
 	}
 	return false
-}
-
-// OriginalJob returns the rollback, clear or stamp at the start of a chain of undos, or nil if a job of the chain is missing.
-func OriginalJob(jobs []store.Job, number uint64) *store.Job {
-	for {
-		i := slices.IndexFunc(jobs, func(j store.Job) bool { return j.Number == number })
-		if i < 0 {
-			return nil
-		}
-		if number = jobs[i].Undoes; number == 0 {
-			return &jobs[i]
-		}
-	}
 }

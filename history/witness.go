@@ -21,7 +21,8 @@ var ErrOtherHistory = errors.New("the store was set back")
 const witnessReaders = 16
 
 // Witness is a store that remembers the Origin of the journals and jobs that were read through it.
-// An edge needs one, because its memory outlives its owner's process. It is safe for concurrent use.
+// An edge node reads the store of another node, which may restart with an older copy of it. Check finds that out.
+// A Witness is safe for concurrent use.
 type Witness struct {
 	store.Store
 
@@ -69,11 +70,11 @@ func (w *Witness) Rows(ctx context.Context, p store.Partition, after string) ite
 	}
 }
 
-// Commit implements store.Store. A node does not read the entries that it has written itself.
+// Commit implements store.Store. It remembers a new journal entry, because a node never reads back what it wrote.
 func (w *Witness) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	result, err := w.Store.Commit(ctx, c)
-	isEntry := len(c.Rows) == 1 && c.Rows[0].Key == ""
-	if err == nil && result.Applied && isEntry {
+	isJournalEntry := len(c.Rows) == 1 && c.Rows[0].Key == ""
+	if err == nil && result.Applied && isJournalEntry {
 		w.seeEntry(c.Partition, store.JournalEntry{Version: c.Head.Version, Value: c.Rows[0].Value})
 	}
 	return result, err
@@ -88,9 +89,10 @@ func (w *Witness) SeeNewest(ctx context.Context, p store.Partition) error {
 	w.mu.Lock()
 	seen := w.journals[p].version
 	w.mu.Unlock()
-	if head.Version > seen {
-		_, err = JournalOrigin(ctx, w, p, head.Version)
+	if head.Version <= seen {
+		return nil
 	}
+	_, err = JournalOrigin(ctx, w, p, head.Version) // it reads the entry through w, which remembers it
 	return err
 }
 
@@ -98,7 +100,7 @@ func (w *Witness) seeEntry(p store.Partition, entry store.JournalEntry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if entry.Version > w.journals[p].version {
-		w.journals[p] = seenEntry{entry.Version, entryOrigin(entry)}
+		w.journals[p] = seenEntry{version: entry.Version, origin: entryOrigin(entry)}
 	}
 }
 
@@ -118,26 +120,34 @@ func (w *Witness) seeJob(row store.Row) {
 // Cost: it reads all jobs, and one entry of each journal that the Witness has seen.
 func (w *Witness) Check(ctx context.Context, st store.Store) error {
 	w.mu.Lock()
-	journals, lost := maps.Clone(w.journals), maps.Clone(w.jobs)
+	journals := maps.Clone(w.journals)
+	missingJobs := maps.Clone(w.jobs)
 	w.mu.Unlock()
+
 	for row, err := range st.Rows(ctx, store.Shard(board.OpsShard), "") {
 		if err != nil {
 			return fmt.Errorf("history: read the jobs: %w", err)
 		}
-		if job, err := store.DecodeJobRow(row); err == nil && lost[row.Key] == jobOrigin(job.Selection()) {
-			delete(lost, row.Key)
+		job, err := store.DecodeJobRow(row)
+		if err == nil && missingJobs[row.Key] == jobOrigin(job.Selection()) {
+			delete(missingJobs, row.Key)
 		}
 	}
-	if len(lost) > 0 {
+	if len(missingJobs) > 0 {
 		return fmt.Errorf("history: %w: it has lost a job", ErrOtherHistory)
 	}
+
 	partitions := slices.Collect(maps.Keys(journals))
 	return worker.InParallel(witnessReaders, len(partitions), func(i int) error {
-		p := partitions[i]
-		origin, err := JournalOrigin(ctx, st, p, journals[p].version)
-		if err == nil && origin != journals[p].origin {
-			return fmt.Errorf("history: %w: %v has lost version %d", ErrOtherHistory, p, journals[p].version)
+		partition := partitions[i]
+		seen := journals[partition]
+		origin, err := JournalOrigin(ctx, st, partition, seen.version)
+		if err != nil {
+			return err
 		}
-		return err
+		if origin != seen.origin {
+			return fmt.Errorf("history: %w: %v has lost version %d", ErrOtherHistory, partition, seen.version)
+		}
+		return nil
 	})
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
-// Event is a board on which people paint and moderators work. It writes the journals as nodes do, and keeps a naive model beside them.
+// Event is a board on which people paint and moderators work.
+// It writes the journals as nodes do, and keeps a naive model beside them: the Layers.
 type Event struct {
 	*storetest.Writer
 	T      *testing.T
@@ -65,24 +66,36 @@ func (e *Event) PaintLate(r *rand.Rand) {
 			e.NowMs = max(e.NowMs, j.AtMs)
 		}
 	}
-	e.Paint(board.UserID(fmt.Sprint("late", len(e.Layers))), TilesOf(Stage)[r.IntN(3)], board.Colour(r.IntN(4)))
+	newcomer := board.UserID(fmt.Sprint("late", len(e.Layers)))
+	e.Paint(newcomer, TilesOf(Stage)[r.IntN(3)], board.Colour(r.IntN(4)))
 	e.NowMs = max(e.NowMs, nowMs)
 }
 
 // Run stores a job, and writes its tiles.
 func (e *Event) Run(j store.Job) {
 	e.NowMs++
-	j.Number, j.AtMs = uint64(len(e.Jobs)+1), e.NowMs
+	j.Number = uint64(len(e.Jobs) + 1)
+	j.AtMs = e.NowMs
 	kind := board.KindRollback
 	if j.Clears {
 		kind = board.KindClear
 	} else if j.Stamp != "" {
 		kind = board.KindStamp
 	}
-	row, _ := json.Marshal(store.JobRow{Number: j.Number, UndoesNumber: j.Undoes, Job: board.Job{
-		Kind: kind.String(), Rect: j.Rect, Users: board.NewUserList(j.Users...), SinceMs: j.SinceMs, UntilMs: j.UntilMs, AtMs: j.AtMs, Stamp: j.Stamp,
-		EndsEvent: j.EndsEvent,
-	}})
+	row := Must(json.Marshal(store.JobRow{
+		Number:       j.Number,
+		UndoesNumber: j.Undoes,
+		Job: board.Job{
+			Kind:      kind.String(),
+			Rect:      j.Rect,
+			Users:     board.NewUserList(j.Users...),
+			SinceMs:   j.SinceMs,
+			UntilMs:   j.UntilMs,
+			AtMs:      j.AtMs,
+			Stamp:     j.Stamp,
+			EndsEvent: j.EndsEvent,
+		},
+	}))
 	e.Commit(store.Shard(board.OpsShard), store.Row{Key: fmt.Sprint(j.Number), Value: row})
 	e.Jobs = append(e.Jobs, j)
 	var changes []store.Change
@@ -131,7 +144,8 @@ func TilesOf(r board.Rect) (tiles []board.Point) {
 
 // Active reports whether a job has not been undone.
 func (e *Event) Active(j store.Job) bool {
-	return !slices.ContainsFunc(e.Jobs, func(undo store.Job) bool { return undo.Undoes == j.Number && e.Active(undo) })
+	isActiveUndo := func(undo store.Job) bool { return undo.Undoes == j.Number && e.Active(undo) }
+	return !slices.ContainsFunc(e.Jobs, isActiveUndo)
 }
 
 // Public returns the layers that no job has taken back.
@@ -176,7 +190,8 @@ func (e *Event) SomeTime(r *rand.Rand) int64 {
 // RandomJob returns an undo, a clear, a stamp or a rollback on the Stage.
 func (e *Event) RandomJob(r *rand.Rand, people []board.UserID) store.Job {
 	x, y := r.IntN(Stage.Width), r.IntN(Stage.Height)
-	j := store.Job{Rect: board.Rect{X: Stage.X + x, Y: Stage.Y + y, Width: 1 + r.IntN(Stage.Width-x), Height: 1 + r.IntN(Stage.Height-y)}}
+	width, height := 1+r.IntN(Stage.Width-x), 1+r.IntN(Stage.Height-y)
+	j := store.Job{Rect: board.Rect{X: Stage.X + x, Y: Stage.Y + y, Width: width, Height: height}}
 	switch n := r.IntN(10); {
 	case n < 3 && len(e.Jobs) > 0:
 		undone := e.Jobs[r.IntN(len(e.Jobs))]
@@ -192,7 +207,8 @@ func (e *Event) RandomJob(r *rand.Rand, people []board.UserID) store.Job {
 		j.Stamp = Must(jobplan.PutStamp(e.T.Context(), e.Store, &stamp))
 		return j
 	case n < 9:
-		j.Rect, j.Users = Stage, people[r.IntN(len(people)):][:1]
+		j.Rect = Stage
+		j.Users = []board.UserID{people[r.IntN(len(people))]}
 	}
 	j.SinceMs = e.SomeTime(r)
 	if r.IntN(3) == 0 {
@@ -210,8 +226,13 @@ func RandomPlacements(n int) []board.Placement {
 		at := board.Point{X: r.IntN(200), Y: r.IntN(200)}
 		sequences[at.Chunk()]++
 		list[i] = board.Placement{
-			Chunk: at.Chunk(), Tile: uint16(at.Tile()), Colour: board.Colour(r.IntN(16)), User: "u", Turn: uint64(i),
-			AtMs: 1000 + int64(i)*10 + int64(r.IntN(40)), Sequence: sequences[at.Chunk()],
+			Chunk:    at.Chunk(),
+			Tile:     uint16(at.Tile()),
+			Colour:   board.Colour(r.IntN(16)),
+			User:     "u",
+			Turn:     uint64(i),
+			AtMs:     1000 + int64(i)*10 + int64(r.IntN(40)),
+			Sequence: sequences[at.Chunk()],
 		}
 	}
 	return list
@@ -223,18 +244,21 @@ func CommitEach(t *testing.T, st *mem.Store, placements []board.Placement) {
 	for _, p := range placements {
 		block := store.Block(p.Chunk.Block())
 		value := (&store.BlockCommit{Placements: []board.Placement{p}}).AppendTo(nil)
-		if applied, err := store.Append(t.Context(), st, block, st.Data().Head(block).Version+1, value); err != nil || !applied {
+		applied, err := store.Append(t.Context(), st, block, st.Data().Head(block).Version+1, value)
+		if err != nil || !applied {
 			t.Fatalf("commit to %v: applied %v, %v", block, applied, err)
 		}
 	}
 }
 
-// Set stores the next version of the settings, a millisecond later. area is the open area, or zero for the whole board.
+// Set stores the next version of the settings, a millisecond later.
+// area is the open area, or zero for the whole board.
 func (e *Event) Set(area board.Rect, frozen bool) {
 	e.NowMs++
 	r := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: e.NowMs}
 	r.Version = Must(e.Store.Head(e.T.Context(), store.Settings())).Version + 1
-	r.OpenArea, r.Frozen = area, frozen
+	r.OpenArea = area
+	r.Frozen = frozen
 	e.Commit(store.Settings(), store.Row{Value: Must(json.Marshal(r))})
 }
 

@@ -8,28 +8,31 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A removal of 5,000 users has 100 jobs. If each had to read every block by itself, that would take minutes. So a bulk action's jobs for named users
-// share one plan, which covers all their users. Only one of these jobs has to write it.
+// A bulk action is one decision of a moderator that starts many jobs. For example, removing 5,000 users takes 100.
+// If each job had to read every block by itself, that would take minutes.
+// So the jobs that name users share one plan, which covers all their users. Only one of them has to write it.
 
 // SharesPlan reports whether a job uses the shared plan of its bulk action.
 func SharesPlan(jobs []store.Job, job *store.Job) bool {
-	first := history.OriginalJob(jobs, job.Number)
-	return job.Bulk != "" && first != nil && len(first.Users) > 0
+	original := history.OriginalJob(jobs, job.Number)
+	return job.Bulk != "" && original != nil && len(original.Users) > 0
 }
 
-// sharedSelection merges the users, rectangles and periods of the jobs that share a bulk action's plan into one rollback.
+// mergeBulk returns one rollback with the users, rectangles and periods of all jobs that share a bulk action's plan.
 // The result only decides which tiles the planner looks at. The real jobs decide their colours.
-func sharedSelection(jobs []store.Job, bulk string) *store.Job {
-	shared := &store.Job{SinceMs: math.MaxInt64}
+func mergeBulk(jobs []store.Job, bulk string) *store.Job {
+	merged := &store.Job{SinceMs: math.MaxInt64}
 	for i := range jobs {
 		if jobs[i].Bulk != bulk || !SharesPlan(jobs, &jobs[i]) {
 			continue
 		}
-		first := history.OriginalJob(jobs, jobs[i].Number)
-		shared.Users, shared.Rect = append(shared.Users, first.Users...), shared.Rect.Union(first.Rect)
-		shared.SinceMs, shared.AtMs = min(shared.SinceMs, first.SinceMs), max(shared.AtMs, first.AtMs)
+		original := history.OriginalJob(jobs, jobs[i].Number)
+		merged.Users = append(merged.Users, original.Users...)
+		merged.Rect = merged.Rect.Union(original.Rect)
+		merged.SinceMs = min(merged.SinceMs, original.SinceMs)
+		merged.AtMs = max(merged.AtMs, original.AtMs)
 	}
-	slices.Sort(shared.Users)
-	shared.Users = slices.Compact(shared.Users)
-	return shared
+	slices.Sort(merged.Users)
+	merged.Users = slices.Compact(merged.Users)
+	return merged
 }

@@ -1,12 +1,9 @@
 package ranking
 
 import (
-	"container/heap"
 	"context"
 	"fmt"
-	"math"
 	"slices"
-	"sync"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -15,212 +12,146 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// recount says what new jobs may have changed in a block. It may say too much: each commit is read once, and each of its placements
-// is judged by the old and the new rule. So jobs may overlap, and undo each other.
-type recount struct {
-	rule    *history.Rule // by which the block is counted
-	commits []uint64      // that have placements of the jobs' users
-	areas   []staleArea
-}
-
-// staleArea is a rectangle whose tiles may have new owners.
-type staleArea struct {
-	rect     board.Rect
-	from     uint64 // the placements from this version on may have changed
-	allTiles bool   // the tiles without such placements need their owners checked too
-}
-
-// setRule adopts a newer rule of the same event. The blocks in which it makes a difference become stale.
-func (t *tally) setRule(ctx context.Context, rule *history.Rule) error {
-	if rule == t.rule {
-		return nil
-	}
-	for i := range rule.Jobs() {
-		if t.rule.Knows(rule.Jobs()[i].Number) {
-			continue
-		}
-		switch j := history.OriginalJob(rule.Jobs(), rule.Jobs()[i].Number); {
-		case j == nil:
-		case len(j.Users) == 0:
-			t.markArea(j, rule)
-		default:
-			if err := t.markUsers(ctx, j); err != nil {
-				return fmt.Errorf("find what a job changes: %w", err)
-			}
-		}
-	}
-	t.rule = rule
-	return nil
-}
-
-// staleBlock makes a block stale, and returns its recount.
-func (t *tally) staleBlock(id board.BlockID) *recount {
-	b := t.blocks[id]
-	if b.recount == nil {
-		b.recount, t.stale = &recount{rule: t.rule}, append(t.stale, id)
-	}
-	return b.recount
-}
-
-// markArea notes what a clear, a stamp or a rollback of everybody may change.
-func (t *tally) markArea(j *store.Job, rule *history.Rule) {
-	fromMs := j.SinceMs
-	if j.Paints() {
-		fromMs = j.AtMs
-	}
-	// A clear has no record on the tiles that had colour 0 already.
-	allTiles := j.Clears || !j.Paints() && slices.ContainsFunc(rule.Jobs(), func(other store.Job) bool {
-		return other.Clears && other.AtMs >= j.SinceMs && other.AtMs <= j.EndMs()
-	})
-	for id, b := range t.blocks {
-		area := staleArea{j.Rect.Intersect(id.Rect()), b.versionAt(fromMs - history.ClockMarginMs), allTiles}
-		if j.Rect.Overlaps(id.Rect()) && b.Next > b.First && (allTiles || area.from < b.Next) {
-			r := t.staleBlock(id)
-			r.areas = append(r.areas, area)
-		}
-	}
-}
-
-// markUsers notes the placements that a rollback of some users covers. It finds them in the users' histories.
-func (t *tally) markUsers(ctx context.Context, j *store.Job) error {
-	var marking sync.Mutex
-	sinceMs := max(j.SinceMs, store.EventStartMs(t.rule.Jobs(), math.MaxInt64))
-	return journal.ForUsers(len(j.Users), func(i int) error {
-		var version uint64 // of p's commit. Each placement names that of the one before
-		for p, err := range history.PlacedSince(ctx, t.store, j.Users[i], sinceMs) {
-			if err != nil {
-				return err
-			}
-			if j.Covers(p.Point(), p.AtMs) {
-				marking.Lock()
-				t.markPlacement(p, version)
-				marking.Unlock()
-			}
-			version = p.UserPrevious.Version
-		}
-		return nil
-	})
-}
-
-// markPlacement notes one placement. If its version is not known, pass 0; the recount then finds it in the tile's history.
-func (t *tally) markPlacement(p *board.Placement, version uint64) {
-	at := p.Point()
-	b := t.blocks[at.Block()]
-	if b == nil || b.Next == b.First || version >= b.Next {
-		return // it is not counted yet
-	}
-	r := t.staleBlock(at.Block())
-	area := staleArea{rect: board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1}, from: b.Next, allTiles: true}
-	if version == 0 {
-		area.from = b.versionAt(p.AtMs)
-	} else {
-		r.commits = append(r.commits, version)
-	}
-	r.areas = append(r.areas, area)
-}
-
-// recountOne corrects the first stale block. After an error, nothing has changed.
+// recountOne corrects the counts of the first stale block. After an error, they are as before.
 func (t *tally) recountOne(ctx context.Context) error {
 	id := t.stale[0]
-	b := t.blocks[id]
-	w := &ownerWalk{
-		block: b, oldRule: b.recount.rule.Within(id.Rect()), rule: t.rule.Within(id.Rect()),
-		tiles: map[board.Point]*ownerSearch{}, toRead: slices.Clone(b.recount.commits), correction: t.counts.Correct(id),
-	}
-	state, _, err := store.ReplayBlock(ctx, t.store, id)
-	if err == nil {
-		w.findTiles(state)
-		err = w.toRead.ReadBack(ctx, t.store, id, func(commit *store.BlockCommit, version uint64) error {
-			w.visit(commit, version)
-			t.unsaved += len(commit.Placements)
-			return t.pause(ctx)
-		})
-	}
-	if err == nil && len(w.tiles) > 0 {
-		err = journal.ErrBrokenLink
-	}
-	if err != nil {
+	if err := t.recountBlock(ctx, id); err != nil {
 		return fmt.Errorf("%v: %w", store.Block(id), err)
 	}
-	w.correction.Apply()
-	b.recount, t.stale = nil, t.stale[1:]
+	t.blocks[id].recount = nil
+	t.stale = t.stale[1:]
 	return nil
 }
 
-// ownerWalk reads a block's journal backwards for a recount. It follows the history of each stale tile
-// until it has passed all placements that may have changed, and knows the tile's owner.
-type ownerWalk struct {
-	block         *tallied
-	oldRule, rule *history.Rule
-	tiles         map[board.Point]*ownerSearch // those that are not finished
-	toRead        journal.VersionHeap
-	correction    *score.Correction
+func (t *tally) recountBlock(ctx context.Context, id board.BlockID) error {
+	state, _, err := store.ReplayBlock(ctx, t.store, id)
+	if err != nil {
+		return err
+	}
+	block := t.blocks[id]
+	walk := &recountWalk{
+		block:      block,
+		oldRule:    block.recount.oldRule.Within(id.Rect()),
+		newRule:    t.rule.Within(id.Rect()),
+		searches:   map[board.Point]*ownerSearch{},
+		correction: t.counts.Correct(id),
+	}
+	for _, version := range block.recount.commits {
+		walk.toRead.Add(version)
+	}
+	for _, area := range block.recount.areas {
+		walk.addArea(area, state)
+	}
+	err = walk.toRead.ReadBack(ctx, t.store, id, func(commit *store.BlockCommit, version uint64) error {
+		for i := range slices.Backward(commit.Placements) {
+			walk.visit(&commit.Placements[i], version)
+		}
+		t.unsaved += len(commit.Placements)
+		return t.pause(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	if len(walk.searches) > 0 {
+		return journal.ErrBrokenLink
+	}
+	walk.correction.Apply()
+	return nil
 }
 
-// ownerSearch looks for the placement that gave a tile its public colour: the oldest of the last ones that have that colour.
-type ownerSearch struct {
-	version, from uint64 // the commit to read next, and the oldest one that may have changed
-	oldest        score.Placement
-	begun, found  bool // oldest is set; it is final
+// recountWalk reads a block's journal backwards, and collects the correction of its counts.
+// It follows the history of each stale tile until it knows the owner, and has passed all that may have changed.
+type recountWalk struct {
+	block      *blockProgress
+	oldRule    *history.Rule
+	newRule    *history.Rule
+	searches   map[board.Point]*ownerSearch // those that are not finished
+	toRead     journal.VersionQueue
+	correction *score.Correction
 }
 
-// findTiles begins the search for each stale tile.
-func (w *ownerWalk) findTiles(state *store.BlockState) {
-	for _, area := range w.block.recount.areas {
-		for i := range area.rect.Width * area.rect.Height {
-			at := board.Point{X: area.rect.X + i%area.rect.Width, Y: area.rect.Y + i/area.rect.Width}
+// addArea begins a search for each tile of an area that may have a new owner.
+func (w *recountWalk) addArea(area staleArea, state *store.BlockState) {
+	for y := area.rect.Y; y < area.rect.Y+area.rect.Height; y++ {
+		for x := area.rect.X; x < area.rect.X+area.rect.Width; x++ {
+			at := board.Point{X: x, Y: y}
 			chunk := state.Chunks[at.Chunk().IndexInBlock()]
 			if chunk == nil {
 				continue
 			}
-			if s, newest := w.tiles[at], chunk.Versions.At(at.Tile()); s != nil {
-				s.from = min(s.from, area.from)
-			} else if newest >= area.from || area.allTiles && newest >= w.block.First {
-				w.tiles[at] = &ownerSearch{version: newest, from: area.from}
-				w.toRead = append(w.toRead, newest)
+			if search := w.searches[at]; search != nil {
+				search.from = min(search.from, area.from)
+				continue
+			}
+			newest := chunk.Versions.At(at.Tile())
+			paintedInEvent := newest >= w.block.First
+			if newest >= area.from || (area.allTiles && paintedInEvent) {
+				w.searches[at] = &ownerSearch{next: newest, from: area.from}
+				w.toRead.Add(newest)
 			}
 		}
 	}
 }
 
-// visit compares a commit's placements by both rules, and advances the searches that have come to it.
-func (w *ownerWalk) visit(commit *store.BlockCommit, version uint64) {
-	for i := range slices.Backward(commit.Placements) {
-		p := &commit.Placements[i]
-		at := p.Point()
-		counted := version >= w.block.First && version < w.block.Next && w.rule.InEvent(p)
-		if counted && w.oldRule.Public(p) != w.rule.Public(p) {
-			w.correction.Toggle(judge(w.rule, p))
-		}
-		s := w.tiles[at]
-		if s == nil || s.version != version {
-			continue
-		}
-		if counted && !s.found {
-			s.add(judge(w.rule, p))
-		}
-		if s.version = p.PreviousVersion; s.version >= w.block.First && (!s.found || s.version >= s.from) {
-			heap.Push(&w.toRead, s.version)
-			continue
-		}
-		if !s.found && s.oldest.Colour == 0 { // an event begins with empty tiles, and repeating that colour takes none
-			s.oldest = score.Placement{At: at}
-		}
-		w.correction.Repaint(s.oldest)
-		delete(w.tiles, at)
+// visit takes the next older placement of the block. version is that of its commit.
+func (w *recountWalk) visit(p *board.Placement, version uint64) {
+	counted := w.block.First <= version && version < w.block.Next && w.newRule.InEvent(p)
+	if counted && w.oldRule.Public(p) != w.newRule.Public(p) {
+		w.correction.Toggle(forScore(p, w.newRule))
 	}
+
+	at := p.Point()
+	search := w.searches[at]
+	if search == nil || search.next != version {
+		return
+	}
+	if counted && !search.found {
+		search.add(forScore(p, w.newRule))
+	}
+	search.next = p.PreviousVersion
+	needsMore := !search.found || search.next >= search.from
+	if needsMore && search.next >= w.block.First {
+		w.toRead.Add(search.next)
+		return
+	}
+	w.correction.Repaint(search.result(at))
+	delete(w.searches, at)
 }
 
-// add continues the search with the next older placement.
+// ownerSearch looks for the placement that gave a tile its public colour.
+// Repeating a colour takes no tile. So if the newest public placements share a colour, the oldest of them counts.
+type ownerSearch struct {
+	next uint64 // the version of the commit to read next
+	from uint64 // the placements from this version on may have become hidden or public
+
+	candidate    score.Placement // the oldest one so far that has the tile's colour
+	hasCandidate bool
+	found        bool // the candidate is final
+}
+
+// add continues the search with the next older placement of the tile.
 func (s *ownerSearch) add(p score.Placement) {
+	if p.Hidden {
+		return
+	}
 	if p.Cleared {
-		p.User, p.Colour = "", 0
+		p.User = ""
+		p.Colour = 0
 	}
-	switch {
-	case p.Hidden:
-	case s.begun && p.Colour != s.oldest.Colour:
+	if s.hasCandidate && p.Colour != s.candidate.Colour {
 		s.found = true
-	default:
-		s.oldest, s.begun, s.found = p, true, p.User == ""
+		return
 	}
+	s.candidate = p
+	s.hasCandidate = true
+	s.found = p.User == "" // a clear or a stamp takes a tile even if it repeats the colour
+}
+
+// result returns the placement that gave the tile its colour. For an empty tile, only At is set.
+func (s *ownerSearch) result(at board.Point) score.Placement {
+	// An event begins with tiles of colour 0. Repeating that colour takes no tile either.
+	if !s.found && s.candidate.Colour == 0 {
+		return score.Placement{At: at}
+	}
+	return s.candidate
 }

@@ -22,57 +22,90 @@ import (
 const (
 	// tallyFormat must change with what is saved, and with how placements count. Nodes then ignore older files.
 	tallyFormat = "rankings 2"
-	// A tally is saved when it has read 1/saveShare of its size, so saving costs each placement the same on all boards.
-	// It is also saved after unsavedMax placements, because a start reads those again.
-	saveShare  = 32
+	// A tally is saved when it has read 1/saveShare of its size. So saving costs each placement the same on all boards.
+	saveShare = 32
+	// A tally is also saved after unsavedMax placements, because a start has to read those again.
 	unsavedMax = 500_000
-	// syncBytes is how much is written between two syncs. One large sync would delay the store's.
+	// syncBytes is how much is written between two syncs. One large sync would delay those of the store.
 	syncBytes = 4 << 20
 )
 
 // errOutdated means that saved counts were made from another history than the store has.
 var errOutdated = errors.New("they belong to another board, event or release")
 
-// tallyFile keeps a tally between two runs of a node. It has a savedTally, the counts, and the CRC-32 of both.
+// unusableFileError means that the file is missing, damaged or outdated.
+type unusableFileError struct{ reason error }
+
+func (e unusableFileError) Error() string { return e.reason.Error() }
+
+// tallyFile keeps a tally between two runs of a node. It has a fileHeader, the counts, and the CRC-32 of both.
 type tallyFile struct {
-	path  string
+	path  string // "" if the node has no cache folder
 	epoch uint64
 }
 
-// savedTally says what the saved counts were made from.
-type savedTally struct {
+// fileHeader says what the saved counts were made from.
+type fileHeader struct {
 	Format  string
 	Jobs    int // how many the rule had
-	Blocks  map[board.BlockID]*tallied
-	Follows followed
+	Blocks  map[board.BlockID]*blockProgress
+	Follows followProgress
 	Origin  history.Origin
 }
 
-// saveDue reports whether the tally can be saved, and whether that is worth it.
-func (t *tally) saveDue() bool {
-	return len(t.stale) == 0 && t.unsaved > min(t.counts.Size()/saveShare, unsavedMax)
+func newTallyFile(cacheDir string, epoch uint64) tallyFile {
+	if cacheDir == "" {
+		return tallyFile{}
+	}
+	return tallyFile{path: filepath.Join(cacheDir, "rankings"), epoch: epoch}
 }
 
-// origin returns the Origin that saved counts have in a store.
-func (f tallyFile) origin(ctx context.Context, st history.Reader, rule *history.Rule, saved *savedTally) (history.Origin, error) {
-	origin := history.BoardOrigin(f.epoch).With(rule.Origin(saved.Jobs))
-	for _, id := range slices.Sorted(maps.Keys(saved.Blocks)) {
-		block, err := history.JournalOrigin(ctx, st, store.Block(id), max(saved.Blocks[id].Next, 1)-1)
+// enabled reports whether the node saves its tally.
+func (f tallyFile) enabled() bool { return f.path != "" }
+
+// exists reports whether there is a file to load.
+func (f tallyFile) exists() bool {
+	_, err := os.Stat(f.path)
+	return err == nil
+}
+
+// remove deletes the file, if there is one. If that fails, the next save replaces it.
+func (f tallyFile) remove() { _ = os.Remove(f.path) }
+
+// saveDue reports whether the tally can be saved, and whether that is worth it.
+func (t *tally) saveDue() bool {
+	return !t.hasStaleBlocks() && t.unsaved > min(t.counts.Size()/saveShare, unsavedMax)
+}
+
+// origin computes the Origin of the jobs and the journal entries that a header names, as a store has them.
+func (f tallyFile) origin(
+	ctx context.Context, st history.Reader, rule *history.Rule, header *fileHeader,
+) (history.Origin, error) {
+	origin := history.BoardOrigin(f.epoch).With(rule.Origin(header.Jobs))
+	for _, id := range slices.Sorted(maps.Keys(header.Blocks)) {
+		var lastCounted uint64
+		if next := header.Blocks[id].Next; next > 0 {
+			lastCounted = next - 1
+		}
+		ofBlock, err := history.JournalOrigin(ctx, st, store.Block(id), lastCounted)
 		if err != nil {
 			return 0, err
 		}
-		origin = origin.With(block)
+		origin = origin.With(ofBlock)
 	}
-	groups, err := history.JournalOrigin(ctx, st, store.Groups(), saved.Follows.Version)
-	return origin.With(groups), err
+	ofGroups, err := history.JournalOrigin(ctx, st, store.Groups(), header.Follows.Version)
+	return origin.With(ofGroups), err
 }
 
 // save replaces the file. The tally must have no stale blocks.
-func (f tallyFile) save(ctx context.Context, t *tally) (err error) {
-	saved := savedTally{Format: tallyFormat, Jobs: len(t.rule.Jobs()), Blocks: t.blocks, Follows: t.follows}
-	if saved.Origin, err = f.origin(ctx, t.store, t.rule, &saved); err != nil {
+func (f tallyFile) save(ctx context.Context, t *tally) error {
+	header := &fileHeader{Format: tallyFormat, Jobs: len(t.rule.Jobs()), Blocks: t.blocks, Follows: t.follows}
+	origin, err := f.origin(ctx, t.store, t.rule, header)
+	if err != nil {
 		return err
 	}
+	header.Origin = origin
+
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
 		return err
 	}
@@ -81,66 +114,82 @@ func (f tallyFile) save(ctx context.Context, t *tally) (err error) {
 		return err
 	}
 	defer os.Remove(file.Name())
-	writer, checksum := &syncingWriter{ctx: ctx, file: file}, crc32.NewIEEE()
-	out := gob.NewEncoder(io.MultiWriter(writer, checksum))
-	if err = out.Encode(&saved); err == nil {
-		err = t.counts.Save(out)
-	}
-	if err == nil {
-		_, err = writer.Write(checksum.Sum(nil))
-	}
-	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
+	writeErr := writeTally(&syncingWriter{ctx: ctx, file: file}, header, t.counts)
+	if err := errors.Join(writeErr, file.Sync(), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), f.path)
+}
+
+// writeTally writes the content of a tallyFile.
+func writeTally(w io.Writer, header *fileHeader, counts *score.Counts) error {
+	checksum := crc32.NewIEEE()
+	encoder := gob.NewEncoder(io.MultiWriter(w, checksum))
+	if err := encoder.Encode(header); err != nil {
+		return err
+	}
+	if err := counts.Save(encoder); err != nil {
+		return err
+	}
+	_, err := w.Write(checksum.Sum(nil))
+	return err
 }
 
 // syncingWriter syncs its file after every syncBytes. It fails once its context has ended.
 type syncingWriter struct {
 	ctx      context.Context
 	file     *os.File
-	unsynced int
+	unsynced int // bytes
 }
 
 func (w *syncingWriter) Write(b []byte) (int, error) {
 	n, err := w.file.Write(b)
-	if w.unsynced += n; err == nil && w.unsynced >= syncBytes {
-		w.unsynced, err = 0, errors.Join(w.file.Sync(), w.ctx.Err())
+	w.unsynced += n
+	if err != nil || w.unsynced < syncBytes {
+		return n, err
 	}
-	return n, err
+	w.unsynced = 0
+	return n, errors.Join(w.file.Sync(), w.ctx.Err())
 }
 
-// load fills an empty tally, which then has the rule of the file. If the file is of no use, unusable says why.
-// err is a failure of the store; the file may then be good.
-func (f tallyFile) load(ctx context.Context, t *tally, current *history.Rule) (unusable, err error) {
-	file, unusable := os.Open(f.path)
-	if unusable != nil {
-		return unusable, nil
+// load fills an empty tally from the file. The tally gets the rule that it had when it was saved.
+// If the file is of no use, the error is an unusableFileError. Any other error is a failure of the store.
+func (f tallyFile) load(ctx context.Context, t *tally, current *history.Rule) error {
+	file, err := os.Open(f.path)
+	if err != nil {
+		return unusableFileError{err}
 	}
 	defer file.Close()
-	content, unusable := checkedContent(file)
-	if unusable != nil {
-		return unusable, nil
-	}
-	in := gob.NewDecoder(content)
-	var saved savedTally
-	if unusable = in.Decode(&saved); unusable != nil {
-		return unusable, nil
-	}
-	t.rule = history.NewRule(current.Jobs()[:min(saved.Jobs, len(current.Jobs()))])
-	origin, err := f.origin(ctx, t.store, current, &saved)
+	content, err := checkedContent(file)
 	if err != nil {
-		return nil, err
+		return unusableFileError{err}
 	}
-	if saved.Format != tallyFormat || origin != saved.Origin || !t.sameEvent(current) {
-		return errOutdated, nil
+	decoder := gob.NewDecoder(content)
+	var header fileHeader
+	if err := decoder.Decode(&header); err != nil {
+		return unusableFileError{err}
 	}
-	if t.counts, unusable = score.Load(in); unusable != nil {
-		return unusable, nil
+
+	origin, err := f.origin(ctx, t.store, current, &header)
+	if err != nil {
+		return err
 	}
-	t.blocks, t.follows = map[board.BlockID]*tallied{}, saved.Follows
-	maps.Copy(t.blocks, saved.Blocks)
-	return nil, t.listBlocks(ctx)
+	jobs := current.Jobs()
+	savedRule := history.NewRule(jobs[:min(header.Jobs, len(jobs))])
+	if header.Format != tallyFormat || header.Origin != origin || !current.SameEvent(savedRule) {
+		return unusableFileError{errOutdated}
+	}
+	counts, err := score.Load(decoder)
+	if err != nil {
+		return unusableFileError{err}
+	}
+
+	t.rule = savedRule
+	t.counts = counts
+	t.follows = header.Follows
+	t.blocks = map[board.BlockID]*blockProgress{} // header.Blocks may be nil
+	maps.Copy(t.blocks, header.Blocks)
+	return t.addStoredBlocks(ctx)
 }
 
 // checkedContent verifies the checksum at the end of a file, and returns what comes before it.
@@ -149,10 +198,11 @@ func checkedContent(file *os.File) (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	checksum, want := crc32.NewIEEE(), make([]byte, crc32.Size)
+	want := make([]byte, crc32.Size)
 	if _, err := io.ReadFull(file, want); err != nil {
 		return nil, err
 	}
+	checksum := crc32.NewIEEE()
 	if _, err := io.Copy(checksum, io.NewSectionReader(file, 0, size)); err != nil {
 		return nil, err
 	}
@@ -160,10 +210,4 @@ func checkedContent(file *os.File) (io.Reader, error) {
 		return nil, fmt.Errorf("%s has a wrong checksum", file.Name())
 	}
 	return io.NewSectionReader(file, 0, size), nil
-}
-
-// exists reports whether there is a file to load.
-func (f tallyFile) exists() bool {
-	_, err := os.Stat(f.path)
-	return err == nil
 }

@@ -10,19 +10,26 @@ import (
 
 // Position locates a placement in a block's journal.
 type Position struct {
-	Version uint64
-	index   int
+	Version uint64 // of its commit
+	index   int    // within that commit
 }
 
+// Before reports whether a position comes earlier in the journal than another.
 func (at *Position) Before(other Position) bool {
-	return at.Version < other.Version || at.Version == other.Version && at.index < other.index
+	if at.Version != other.Version {
+		return at.Version < other.Version
+	}
+	return at.index < other.index
 }
 
-// Advance moves to the first placement of untilMs or later, and calls visit at each placement on the way.
-func (at *Position) Advance(ctx context.Context, j Reader, b board.BlockID, untilMs int64, visit func(*board.Placement)) error {
-	for commit, err := range store.ScanCommits(ctx, j, b, at.Version) {
+// Advance moves the position to the next placement of untilMs or later, or to the end of the journal.
+// It calls visit with each placement that it passes. During that call, the position is that of the placement.
+func (at *Position) Advance(
+	ctx context.Context, st store.Journals, block board.BlockID, untilMs int64, visit func(*board.Placement),
+) error {
+	for commit, err := range store.ScanCommits(ctx, st, block, at.Version) {
 		if err != nil {
-			return fmt.Errorf("%v: %w", store.Block(b), err)
+			return fmt.Errorf("%v: %w", store.Block(block), err)
 		}
 		for ; at.index < len(commit.Placements); at.index++ {
 			p := &commit.Placements[at.index]

@@ -4,7 +4,6 @@ import (
 	"container/heap"
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -12,79 +11,117 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// rollbackPageMax is how many commits of a journal are read and held in memory together.
-const rollbackPageMax = 64
-
-// VersionHeap is a heap of versions, the highest first.
-type VersionHeap []uint64
-
-func (v VersionHeap) Len() int           { return len(v) }
-func (v VersionHeap) Less(i, j int) bool { return v[i] > v[j] }
-func (v VersionHeap) Swap(i, j int)      { v[i], v[j] = v[j], v[i] }
-func (v *VersionHeap) Push(x any)        { *v = append(*v, x.(uint64)) }
-func (v *VersionHeap) Pop() any {
-	last := len(*v) - 1
-	x := (*v)[last]
-	*v = (*v)[:last]
-	return x
-}
+// pageCommitsMax is how many commits ReadBack reads at once, and holds in memory.
+const pageCommitsMax = 64
 
 // ErrBrokenLink means that the history of a tile cannot be followed to its end.
 var ErrBrokenLink = fmt.Errorf("a commit lacks a placement that a newer one links to: %w", store.ErrCorrupt)
 
-// ReadBack visits the commits with these versions, the newest first, and each once. visit may push older ones.
-// Where the versions are dense, it also visits commits between them.
-func (v *VersionHeap) ReadBack(
-	ctx context.Context, st store.Journals, b board.BlockID, visit func(commit *store.BlockCommit, version uint64) error,
+// WalkTiles reads the histories of some tiles of a block, each from its newest placement back.
+// It reads each commit once for all tiles.
+//
+// next has the version of the first commit to read for each tile. WalkTiles changes it, and leaves it empty.
+// visit gets each placement with the version of its commit. It reports whether it wants the tile's previous one.
+func WalkTiles(
+	ctx context.Context, st store.Journals, block board.BlockID, next map[board.Point]uint64,
+	visit func(p *board.Placement, version uint64) (more bool),
 ) error {
-	heap.Init(v)
-	var page []store.BlockCommit
-	for low, size := uint64(math.MaxUint64), uint64(1); ; {
-		for len(*v) > 0 && (*v)[0] >= low {
-			heap.Pop(v)
-		}
-		if len(*v) == 0 {
-			return nil
-		}
-		high := (*v)[0]
-		if low-high <= size { // histories are dense here: read more commits at once
-			size = min(2*size, rollbackPageMax)
-		} else {
-			size = 1
-		}
-		low = max(high, size) - size + 1
-		var err error
-		if page, err = readCommits(ctx, st, b, low, high, page[:0]); err != nil {
-			return err
-		}
-		for i := range slices.Backward(page) {
-			if err := visit(&page[i], low+uint64(i)); err != nil {
-				return err
-			}
-		}
+	var toRead VersionQueue
+	for _, version := range next {
+		toRead.Add(version)
 	}
-}
-
-// WalkTiles reads the histories of some tiles of a block together, each from its newest placement back. newest has the commit of that
-// placement for each tile, and WalkTiles empties it. visit gets each placement with its commit, and reports whether the tile's previous one is needed.
-func WalkTiles(ctx context.Context, st store.Journals, b board.BlockID, newest map[board.Point]uint64, visit func(*board.Placement, uint64) bool) error {
-	toRead := VersionHeap(slices.Collect(maps.Values(newest)))
-	err := toRead.ReadBack(ctx, st, b, func(commit *store.BlockCommit, version uint64) error {
+	err := toRead.ReadBack(ctx, st, block, func(commit *store.BlockCommit, version uint64) error {
 		for i := range slices.Backward(commit.Placements) {
 			p := &commit.Placements[i]
-			if newest[p.Point()] != version {
+			if next[p.Point()] != version {
 				continue
 			}
-			delete(newest, p.Point())
-			if visit(p, version) && p.PreviousVersion != 0 {
-				newest[p.Point()] = p.PreviousVersion
-				heap.Push(&toRead, p.PreviousVersion)
+			delete(next, p.Point())
+			more := visit(p, version)
+			if more && p.PreviousVersion != 0 {
+				next[p.Point()] = p.PreviousVersion
+				toRead.Add(p.PreviousVersion)
 			}
 		}
 		return nil
 	})
-	if err == nil && len(newest) > 0 {
+	if err != nil {
+		return err
+	}
+	if len(next) > 0 {
 		return ErrBrokenLink
 	}
-	return err
+	return nil
+}
+
+// VersionQueue holds the versions of the commits that a backward walk still has to read. The zero value is empty.
+type VersionQueue struct {
+	versions maxHeap
+}
+
+// Add queues a version. Adding it twice does no harm.
+func (q *VersionQueue) Add(version uint64) { heap.Push(&q.versions, version) }
+
+// ReadBack visits each queued commit once, the newest first, until the queue is empty. visit may add older versions.
+// Where the versions lie close together, ReadBack reads whole pages, and also visits the commits between them.
+func (q *VersionQueue) ReadBack(
+	ctx context.Context, st store.Journals, block board.BlockID,
+	visit func(commit *store.BlockCommit, version uint64) error,
+) error {
+	var page []store.BlockCommit
+	pageSize := uint64(1)
+	oldestRead := uint64(math.MaxUint64)
+	for {
+		last, ok := q.newestBefore(oldestRead)
+		if !ok {
+			return nil
+		}
+		closeToLastPage := oldestRead-last <= pageSize
+		if closeToLastPage {
+			pageSize = min(2*pageSize, pageCommitsMax)
+		} else {
+			pageSize = 1
+		}
+		first := uint64(1)
+		if last > pageSize {
+			first = last - pageSize + 1
+		}
+		var err error
+		page, err = appendCommits(ctx, page[:0], st, block, first, last)
+		if err != nil {
+			return err
+		}
+		for i := range slices.Backward(page) {
+			if err := visit(&page[i], first+uint64(i)); err != nil {
+				return err
+			}
+		}
+		oldestRead = first
+	}
+}
+
+// newestBefore drops the versions from limit on, and returns the newest one that is left.
+func (q *VersionQueue) newestBefore(limit uint64) (version uint64, ok bool) {
+	for len(q.versions) > 0 && q.versions[0] >= limit {
+		heap.Pop(&q.versions)
+	}
+	if len(q.versions) == 0 {
+		return 0, false
+	}
+	return q.versions[0], true
+}
+
+// maxHeap implements heap.Interface, with the highest version first.
+type maxHeap []uint64
+
+func (h maxHeap) Len() int           { return len(h) }
+func (h maxHeap) Less(i, j int) bool { return h[i] > h[j] }
+func (h maxHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *maxHeap) Push(x any)        { *h = append(*h, x.(uint64)) }
+
+func (h *maxHeap) Pop() any {
+	last := len(*h) - 1
+	version := (*h)[last]
+	*h = (*h)[:last]
+	return version
 }
