@@ -45,7 +45,7 @@ func TestHeatAgreesWithTheJournals(t *testing.T) {
 			t.Errorf("wrong counts for %v", span)
 		}
 	}
-	if len(heatMaps.windows) > heatWindowsMax {
+	if len(heatMaps.windows) > windowsMax {
 		t.Errorf("%d windows are kept", len(heatMaps.windows))
 	}
 }
