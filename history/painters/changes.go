@@ -14,10 +14,13 @@ import (
 // changesMax is how many placements Changes returns. If there are more, it refuses.
 const changesMax = 500_000
 
+var errTooManyChanges = fmt.Errorf(
+	"%w: too many tiles were placed here. Choose an area and a period", board.ErrRefused)
+
 // Changes returns the players' public placements in a valid rectangle and a period, in time order.
 // It leaves out those that were cleared. jobs must be all jobs of the board.
 //
-// It reads the whole journals of the rectangle's blocks, because a placement may cover a picture of any age.
+// Cost: it reads the whole journals of the rectangle's blocks, because a placement may cover a picture of any age.
 func Changes(
 	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
 ) ([]board.TileChange, error) {
@@ -26,33 +29,38 @@ func Changes(
 		return nil, err
 	}
 	rule := history.NewRuleWithin(jobs, rect)
-	shown := map[board.Point]board.TileChange{} // has no blank tiles
+	shown := map[board.Point]board.TileChange{} // the last change of each tile that has one
 	var changes []board.TileChange
-	for _, b := range blocks {
-		for commit, err := range store.ScanCommits(ctx, st, b, 1) {
-			if err = cmp.Or(err, ctx.Err()); err != nil {
-				return nil, fmt.Errorf("history: list changes: %v: %w", store.Block(b), err)
+	for _, block := range blocks {
+		for commit, err := range store.ScanCommits(ctx, st, block, 1) {
+			if err := cmp.Or(err, ctx.Err()); err != nil {
+				return nil, fmt.Errorf("history: list changes: %v: %w", store.Block(block), err)
 			}
 			for i := range commit.Placements {
 				p := &commit.Placements[i]
-				tile := p.Point()
-				if !rect.Contains(tile) || p.Kind == board.KindClear || !rule.Public(p) || rule.Cleared(tile, p.AtMs) {
+				if !rect.Contains(p.Point()) || !isPaint(p, rule) {
 					continue
 				}
-				change := board.TileChange{Tile: tile, User: p.User, AtMs: p.AtMs, Colour: p.Colour}
-				if below, painted := shown[tile]; painted {
-					change.Before, change.Covers = below.Colour, below.User != p.User && below.Colour != p.Colour
+				change := board.TileChange{Tile: p.Point(), User: p.User, AtMs: p.AtMs, Colour: p.Colour}
+				if below, painted := shown[change.Tile]; painted {
+					change.Before = below.Colour
+					change.Covers = below.User != p.User && below.Colour != p.Colour
 				}
-				shown[tile] = change
+				shown[change.Tile] = change
 				if p.Kind == board.KindUser && sinceMs <= p.AtMs && p.AtMs <= untilMs {
 					changes = append(changes, change)
 				}
 			}
 			if len(changes) > changesMax {
-				return nil, fmt.Errorf("%w: too many tiles were placed here. Choose an area and a period", board.ErrRefused)
+				return nil, errTooManyChanges
 			}
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return changes, nil
+}
+
+// isPaint reports whether a placement is public, and is neither a clear nor removed by one.
+func isPaint(p *board.Placement, rule *history.Rule) bool {
+	return p.Kind != board.KindClear && rule.Public(p) && !rule.Cleared(p.Point(), p.AtMs)
 }

@@ -1,10 +1,13 @@
+// Package painters tells moderators who has painted in an area. List sums up each painter's placements,
+// and Changes returns the single placements with what they covered.
+//
+// Both read the journals for each call, and keep nothing. Times are Unix milliseconds. Begin with List.
 package painters
 
 import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -13,101 +16,119 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// List returns who has painted in a query's rectangle, period and colour. It ignores the query's other fields.
-// The result lists every painter, without bans, networks or roles.
+// List returns everybody who has painted in a query's rectangle, period and colour. It ignores the other fields.
+// Those with the most visible tiles come first. The result has no bans, networks or roles.
 // jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
-// It reads the journals of the rectangle's blocks once, from an hour before the period (see seekTime).
-func List(ctx context.Context, st history.Reader, jobs []store.Job, q board.PaintersQuery) (board.Painters, error) {
+// Cost: it reads the journals of the rectangle's blocks once, from an hour before the period.
+func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.PaintersQuery) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("history: list painters: list blocks: %w", err)
 	}
-	t := painterTally{
-		rule: history.NewRuleWithin(jobs, q.Rect), rect: q.Rect, colour: q.Colour, untilMs: cmp.Or(q.UntilMs, math.MaxInt64),
-		people: map[board.UserID]*board.Painter{},
+	untilMs := cmp.Or(query.UntilMs, history.Never)
+	// The period stays within one event, as that of a rollback of everybody's placements does.
+	sinceMs := max(query.SinceMs, store.EventStartMs(jobs, untilMs))
+	t := tally{
+		rule:     history.NewRuleWithin(jobs, query.Rect),
+		rect:     query.Rect,
+		colour:   query.Colour,
+		sinceMs:  sinceMs,
+		untilMs:  untilMs,
+		painters: map[board.UserID]*board.Painter{},
 	}
-	t.sinceMs = max(q.SinceMs, store.EventStartMs(jobs, t.untilMs)) // as in a rollback of everybody's placements
-	for _, b := range blocks {
-		if !b.Rect().Overlaps(q.Rect) {
+	for _, block := range blocks {
+		if !block.Rect().Overlaps(query.Rect) {
 			continue
 		}
-		if err := t.addBlock(ctx, st, b); err != nil {
-			return board.Painters{}, fmt.Errorf("history: list painters: %v: %w", store.Block(b), err)
+		if err := t.addBlock(ctx, st, block); err != nil {
+			return board.Painters{}, fmt.Errorf("history: list painters: %v: %w", store.Block(block), err)
 		}
 	}
 	return t.result(), nil
 }
 
-// painterTally counts placements and visible tiles by user.
-type painterTally struct {
-	rule    *history.Rule
-	rect    board.Rect
-	colour  *board.Colour // nil for all
-	sinceMs int64
-	untilMs int64
-	people  map[board.UserID]*board.Painter
+// tally counts placements and visible tiles by user.
+type tally struct {
+	rule     *history.Rule
+	rect     board.Rect
+	colour   *board.Colour // nil for all colours
+	sinceMs  int64
+	untilMs  int64
+	painters map[board.UserID]*board.Painter
 }
 
-func (t *painterTally) addBlock(ctx context.Context, st history.Reader, b board.BlockID) error {
-	from, err := journal.SeekTime(ctx, st, b, t.sinceMs)
+func (t *tally) addBlock(ctx context.Context, st history.Reader, block board.BlockID) error {
+	first, err := journal.SeekTime(ctx, st, block, t.sinceMs)
 	if err != nil {
 		return err
 	}
-	shown := map[board.Point]*board.Painter{} // nil: the tile shows a clear, or a placement that does not count
-	for commit, err := range store.ScanCommits(ctx, st, b, from) {
-		if err = cmp.Or(err, ctx.Err()); err != nil {
+	owners := map[board.Point]*board.Painter{}
+	for commit, err := range store.ScanCommits(ctx, st, block, first) {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
 		for i := range commit.Placements {
 			p := &commit.Placements[i]
-			at := p.Point()
-			if !t.rect.Contains(at) {
-				continue
-			}
-			switch painter := t.add(p); {
-			case !t.rule.Public(p): // the tile keeps its painter
-				if painter != nil {
-					painter.RolledBack++
-				}
-			case t.rule.Cleared(at, p.AtMs):
-				shown[at] = nil
-			default:
-				shown[at] = painter
+			if t.rect.Contains(p.Point()) {
+				t.add(p, owners)
 			}
 		}
 	}
-	for _, painter := range shown {
-		if painter != nil {
-			painter.Tiles++
-		}
+	for _, painter := range owners {
+		painter.Tiles++
 	}
 	return nil
 }
 
-// add counts a placement and returns its painter. It returns nil for other periods and colours, and for operators' writes.
-func (t *painterTally) add(p *board.Placement) *board.Painter {
-	if p.AtMs < t.sinceMs || p.AtMs > t.untilMs || !history.InUserHistory(p) || t.colour != nil && p.Colour != *t.colour {
-		return nil
+// add counts the next placement of a journal.
+// It updates owners, which has the painter of each tile that shows a selected placement.
+func (t *tally) add(p *board.Placement, owners map[board.Point]*board.Painter) {
+	at := p.Point()
+	public := t.rule.Public(p)
+	if !t.selects(p) {
+		if public {
+			delete(owners, at)
+		}
+		return
 	}
-	painter := t.people[p.User]
+	painter := t.painters[p.User]
 	if painter == nil {
 		painter = &board.Painter{User: p.User, ID: p.User, FirstMs: p.AtMs}
-		t.people[p.User] = painter
+		t.painters[p.User] = painter
 	}
 	painter.Placements++
-	painter.FirstMs, painter.LastMs = min(painter.FirstMs, p.AtMs), max(painter.LastMs, p.AtMs)
-	return painter
+	painter.FirstMs = min(painter.FirstMs, p.AtMs)
+	painter.LastMs = max(painter.LastMs, p.AtMs)
+	switch {
+	case !public: // the tile keeps its owner
+		painter.RolledBack++
+	case t.rule.Cleared(at, p.AtMs):
+		delete(owners, at)
+	default:
+		owners[at] = painter
+	}
 }
 
-func (t *painterTally) result() board.Painters {
-	all := board.Painters{People: make([]board.Painter, 0, len(t.people))}
-	for _, p := range t.people {
-		all.Placements += p.Placements
-		all.People = append(all.People, *p)
+// selects reports whether a user has made a placement in the query's period and colour.
+func (t *tally) selects(p *board.Placement) bool {
+	inPeriod := t.sinceMs <= p.AtMs && p.AtMs <= t.untilMs
+	inColour := t.colour == nil || p.Colour == *t.colour
+	return inPeriod && inColour && history.InUserHistory(p)
+}
+
+func (t *tally) result() board.Painters {
+	all := board.Painters{People: make([]board.Painter, 0, len(t.painters))}
+	for _, painter := range t.painters {
+		all.Placements += painter.Placements
+		all.People = append(all.People, *painter)
 	}
 	slices.SortFunc(all.People, func(a, b board.Painter) int {
-		return cmp.Or(cmp.Compare(b.Tiles, a.Tiles), cmp.Compare(b.Placements, a.Placements), cmp.Compare(a.User, b.User))
+		return cmp.Or(
+			cmp.Compare(b.Tiles, a.Tiles),
+			cmp.Compare(b.Placements, a.Placements),
+			cmp.Compare(a.User, b.User),
+		)
 	})
 	return all
 }
