@@ -17,36 +17,42 @@ type affectedCache struct {
 
 	mu    sync.Mutex                  // guards the fields below, and is held during a search
 	byJob map[uint64]history.Affected // by the job's number
-	since time.Time                   // when the first of them was found
+	since time.Time                   // when the search for the first of them began
 }
 
-// of returns what one of a rule's jobs affects. It is empty for an undo of an unknown job.
-func (c *affectedCache) of(ctx context.Context, rule *history.Rule, job *store.Job) (s history.Affected, err error) {
+// affectedBy returns what one of a rule's jobs affects. The result is empty for an undo of an unknown job.
+func (c *affectedCache) affectedBy(ctx context.Context, rule *history.Rule, job *store.Job) (history.Affected, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s, ok := c.byJob[job.Number]; ok {
-		return s, nil
+	affected, cached := c.byJob[job.Number]
+	if cached {
+		return affected, nil
 	}
 	if len(c.byJob) == 0 {
-		c.byJob, c.since = map[uint64]history.Affected{}, c.now()
+		c.byJob = map[uint64]history.Affected{}
+		c.since = c.now()
 	}
-	if j := history.OriginalJob(rule.Jobs(), job.Number); j != nil {
-		if s, err = history.AffectedBy(ctx, c.store, j); err != nil {
-			return s, err
+	if original := history.OriginalJob(rule.Jobs(), job.Number); original != nil {
+		var err error
+		affected, err = history.AffectedBy(ctx, c.store, original)
+		if err != nil {
+			return history.Affected{}, err
 		}
 	}
-	c.byJob[job.Number] = s
-	return s, nil
+	c.byJob[job.Number] = affected
+	return affected, nil
 }
 
-// completeBefore returns a time in Unix milliseconds. The results may lack later placements, which were still on their way.
-func (c *affectedCache) completeBefore() int64 {
+// completeBeforeMs returns a time before which the results of affectedBy lack no placement.
+// Later placements may still have been on their way to the journals during the search.
+func (c *affectedCache) completeBeforeMs() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	searchedAt := c.since
 	if len(c.byJob) == 0 {
-		return c.now().UnixMilli() - history.ClockMarginMs
+		searchedAt = c.now()
 	}
-	return c.since.UnixMilli() - history.ClockMarginMs
+	return searchedAt.UnixMilli() - history.ClockMarginMs
 }
 
 // forget frees the results. Call it when all blocks have used them.

@@ -12,47 +12,52 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A tile's history links each placement to the one before. So to reach a hidden placement of last week, a walk from the newest one
-// would read all that came since. The clips show where the tile was painted over, and the walk begins there instead.
+// A tile's history links each placement to the one before. So a walk from the newest placement to a hidden one
+// of last week would read all that came since. The clips show where the tile was painted over soon after.
+// The walk begins there instead, at an anchor.
 
-// anchorSegmentsMax is how many clips are searched for a tile's anchor. A tile that nobody paints in these has a short history anyway.
+// anchorSegmentsMax is how many clips are searched for a tile's anchor.
+// A tile that nobody has painted in so many segments has a short history anyway.
 const anchorSegmentsMax = 32
 
 // anchor is a placement from whose time on a tile's patches are still right. These conditions ensure that:
 //   - It is public, and comes after all placements of the tile that new jobs hide or show again.
-//   - It was in the journal before those jobs began, so they have not written the tile.
+//   - It was in the journal before those jobs began. So they saw it, and have not written the tile.
 //   - No later placement in the journal has an earlier time.
 type anchor struct {
-	version uint64
+	version uint64 // of its commit
 	atMs    int64
 }
 
 // findAnchors returns the anchors of stale tiles. A tile has none if it changed recently, or if a clip has no file.
 func (b *block) findAnchors(ctx context.Context, rule *history.Rule, stale staleTiles) (map[blockTile]anchor, error) {
 	earliestMs := b.earliestFromEachSegment()
-	beginAt := map[int][]blockTile{} // by the first segment that lies wholly after the tile's changes
+	// The search for a tile begins in the first segment that lies wholly after the tile's changed placements.
+	beginIn := map[int][]blockTile{}
 	for tile, changed := range stale {
-		n := sort.Search(len(b.segments), func(n int) bool { return earliestMs[n] > changed.lastMs })
-		beginAt[n] = append(beginAt[n], tile)
+		first := sort.Search(len(b.segments), func(n int) bool { return earliestMs[n] > changed.lastMs })
+		beginIn[first] = append(beginIn[first], tile)
 	}
+
 	anchors := map[blockTile]anchor{}
-	searching := map[blockTile]int{} // the segment at which the search gives up
+	searching := map[blockTile]int{} // for each tile: the segment at which its search gives up
 	for n := range b.segments {
-		for _, tile := range beginAt[n] {
+		for _, tile := range beginIn[n] {
 			searching[tile] = n + anchorSegmentsMax
 		}
-		maps.DeleteFunc(searching, func(_ blockTile, end int) bool { return end <= n })
+		maps.DeleteFunc(searching, func(_ blockTile, giveUpAt int) bool { return giveUpAt <= n })
 		if len(searching) == 0 {
 			continue
 		}
-		last, err := b.lastPlacements(ctx, n, searching)
+		candidates, err := b.lastPlacements(ctx, n, searching)
 		if err != nil {
 			return nil, err
 		}
-		for tile, p := range last {
-			beforeJobs := p.AtMs < stale[tile].jobMs-journal.LateMsMax
-			if rule.Public(&p.Placement) && beforeJobs && p.AtMs <= earliestMs[n+1] {
-				anchors[tile] = anchor{p.version, p.AtMs}
+		for tile, p := range candidates {
+			committedBeforeJobs := p.AtMs+journal.LateMsMax < stale[tile].jobMs
+			noEarlierOneFollows := p.AtMs <= earliestMs[n+1]
+			if rule.Public(&p.Placement) && committedBeforeJobs && noEarlierOneFollows {
+				anchors[tile] = anchor{version: p.version, atMs: p.AtMs}
 				delete(searching, tile)
 			}
 		}
@@ -60,7 +65,8 @@ func (b *block) findAnchors(ctx context.Context, rule *history.Rule, stale stale
 	return anchors, nil
 }
 
-// earliestFromEachSegment returns the earliest time in each segment and all that follow it. The last element is that of the tail.
+// earliestFromEachSegment returns, for each segment, the earliest time in it and in all that follow.
+// The last element is the earliest time of the tail.
 func (b *block) earliestFromEachSegment() []int64 {
 	earliestMs := make([]int64, len(b.segments)+1)
 	earliestMs[len(b.segments)] = b.tail.EarliestMs
@@ -76,43 +82,24 @@ type committedPlacement struct {
 	version uint64
 }
 
-// lastPlacements returns the last placement in segment n on each tile that is a key of wanted, if it has one.
-// It reads only the commits that the clip points to, and returns nothing if the clip has no file.
-func (b *block) lastPlacements(ctx context.Context, n int, wanted map[blockTile]int) (map[blockTile]committedPlacement, error) {
-	content, ok := b.files.read(b.clipFile(n, b.segments[n]))
+// lastPlacements returns the last placement in segment n of each tile that is a key of wanted, if the tile has one.
+// It reads only the commits that the segment's clip points to. It returns nothing if that clip has no file.
+func (b *block) lastPlacements(
+	ctx context.Context, n int, wanted map[blockTile]int,
+) (map[blockTile]committedPlacement, error) {
+	low, high, ok := b.versionsWithTiles(n, wanted)
 	if !ok {
 		return nil, nil
 	}
-	first, last, count := -1, -1, 0 // the range of the placements on wanted tiles, and the number of all
-	for tile := range (&clip{bytes: content}).tiles {
-		if _, ok := wanted[tile]; ok {
-			if first < 0 {
-				first = count
-			}
-			last = count
-		}
-		count++
-	}
-	if first < 0 {
-		return nil, nil
-	}
-
-	// Each commit has at least one placement. That limits the versions, counted from either end of the segment.
-	begin, end := int64(1), int64(b.segments[n].Version)
-	if n > 0 {
-		begin += int64(b.segments[n-1].Version)
-	}
-	low := uint64(max(begin, end-int64(count-1-first)))
-	high := uint64(min(end, begin+int64(last)))
-
 	found := map[blockTile]committedPlacement{}
 	for commit, err := range store.ScanCommits(ctx, store.UpTo(b.store, high), b.id, low) {
 		if err != nil {
 			return nil, fmt.Errorf("search for placements that paint over hidden ones: %w", err)
 		}
 		for _, p := range commit.Placements {
-			if _, ok := wanted[blockTileOf(p.Point())]; ok {
-				found[blockTileOf(p.Point())] = committedPlacement{p, commit.Version}
+			tile := blockTileOf(p.Point())
+			if _, isWanted := wanted[tile]; isWanted {
+				found[tile] = committedPlacement{Placement: p, version: commit.Version}
 			}
 		}
 		if commit.Version == high {
@@ -120,4 +107,35 @@ func (b *block) lastPlacements(ctx context.Context, n int, wanted map[blockTile]
 		}
 	}
 	return found, nil
+}
+
+// versionsWithTiles returns a range of commits that has all placements of the wanted tiles in segment n.
+// Both ends are included. ok is false if there are no such placements, or if the segment's clip has no file.
+func (b *block) versionsWithTiles(n int, wanted map[blockTile]int) (low, high uint64, ok bool) {
+	content, ok := b.files.read(b.clipFile(n, b.segments[n]))
+	if !ok {
+		return 0, 0, false
+	}
+	saved := clip{bytes: content}
+	var positions []int64 // of the wanted placements among all
+	var count int64
+	for tile := range saved.tiles {
+		if _, isWanted := wanted[tile]; isWanted {
+			positions = append(positions, count)
+		}
+		count++
+	}
+	if len(positions) == 0 {
+		return 0, 0, false
+	}
+
+	// A clip has no versions. But each commit has at least one placement. So a placement that is k positions
+	// from an end of the segment is at most k commits from that end.
+	firstVersion := int64(b.checkpointVersion(n)) + 1
+	lastVersion := int64(b.segments[n].Version)
+	afterFirstWanted := count - 1 - positions[0]
+	beforeLastWanted := positions[len(positions)-1]
+	low = uint64(max(firstVersion, lastVersion-afterFirstWanted))
+	high = uint64(min(lastVersion, firstVersion+beforeLastWanted))
+	return low, high, true
 }

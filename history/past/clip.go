@@ -10,47 +10,51 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// blockChunks are the chunks of a block by index in the block.
-type blockChunks = [board.BlockChunks]*board.PastChunk
-
-// blockTile numbers the tiles of a block, chunk by chunk.
-type blockTile uint16
-
-func blockTileOf(at board.Point) blockTile {
-	return blockTile(at.Chunk().IndexInBlock()*board.ChunkTiles + at.Tile())
-}
-
-func (t blockTile) chunk() int { return int(t) / board.ChunkTiles }
-func (t blockTile) tile() int  { return int(t) % board.ChunkTiles }
-
-func (t blockTile) point(b board.BlockID) board.Point { return b.Chunk(t.chunk()).Point(t.tile()) }
-
-// clip has all that is needed to draw a block at any time of one segment: the checkpoint before the segment,
-// and the time, tile and colour of each placement. Playing a clip is many times faster than reading its commits.
+// clip has all that is needed to draw a block at any time of one segment.
+// Playing it is many times faster than reading the segment's commits.
 // A clip shows what really happened, so no job changes it. It has no users.
+//
+// Its bytes are, with integers in little-endian order:
+//
+//	uint32  the length of the next field
+//	bytes   the checkpoint before the segment, compressed with S2
+//
+// Then follows each placement, in the order of the journal:
+//
+//	varint  its time, minus that of the placement before it; the first one has its full time
+//	uint16  its blockTile
+//	byte    its colour
 type clip struct {
-	bytes []byte // the length of the compressed checkpoint, that checkpoint, and about 5 bytes for each placement
+	bytes []byte
 
 	// Only add sets the fields below, so a clip from a file lacks them.
-	count            int
-	lastMs, latestMs int64      // the time of the last placement, and the highest of all
-	marks            []clipMark // after every markEvery placements
+	count    int        // of the placements
+	lastMs   int64      // the time of the last placement
+	latestMs int64      // the latest time of all placements
+	marks    []clipMark // one after every markEvery placements
 }
 
-// markEvery is how many placements upTo has to decode, unless some were late.
-const markEvery = 64
+const (
+	lengthBytes        = 4 // of the clip's first field
+	tileAndColourBytes = 3 // of a placement, after its time
+
+	// markEvery is how many placements upTo has to decode, unless some were late.
+	markEvery = 64
+)
 
 // clipMark is a place from which a clip's placements can be decoded.
 type clipMark struct {
-	offset           int // in the placements
-	lastMs, latestMs int64
+	offset   int   // in the encoded placements
+	lastMs   int64 // the time of the placement before it
+	latestMs int64 // the latest time of all placements before it
 }
 
 // newClip returns a clip that starts from a checkpoint, and has no placements yet.
 func newClip(start *store.Checkpoint) clip {
 	//lint:ignore SA1019 The files of past boards hold S2, and 0.4.0 reads them too.
 	compressed := s2.Encode(nil, start.AppendTo(nil))
-	return clip{bytes: append(binary.LittleEndian.AppendUint32(nil, uint32(len(compressed))), compressed...)}
+	length := binary.LittleEndian.AppendUint32(nil, uint32(len(compressed)))
+	return clip{bytes: append(length, compressed...)}
 }
 
 // add appends the next placement of the journal.
@@ -58,20 +62,53 @@ func (c *clip) add(p *board.Placement) {
 	c.bytes = binary.AppendVarint(c.bytes, p.AtMs-c.lastMs)
 	c.bytes = binary.LittleEndian.AppendUint16(c.bytes, uint16(blockTileOf(p.Point())))
 	c.bytes = append(c.bytes, byte(p.Colour))
-	c.lastMs, c.latestMs = p.AtMs, max(c.latestMs, p.AtMs)
+	c.lastMs = p.AtMs
+	c.latestMs = max(c.latestMs, p.AtMs)
 	c.count++
 	if c.count%markEvery == 0 {
 		_, placements := c.parts()
-		c.marks = append(c.marks, clipMark{len(placements), c.lastMs, c.latestMs})
+		c.marks = append(c.marks, clipMark{offset: len(placements), lastMs: c.lastMs, latestMs: c.latestMs})
 	}
 }
 
-func (c *clip) parts() (start, placements []byte) {
-	end := 4 + binary.LittleEndian.Uint32(c.bytes)
-	return c.bytes[4:end], c.bytes[end:]
+// parts returns the compressed checkpoint and the encoded placements.
+func (c *clip) parts() (checkpoint, placements []byte) {
+	end := lengthBytes + binary.LittleEndian.Uint32(c.bytes)
+	return c.bytes[lengthBytes:end], c.bytes[end:]
 }
 
-// upTo returns the encoded placements through the last one of atMs or earlier. s is the clip's segment.
+// clipDecoder decodes the placements of a clip, one by one.
+type clipDecoder struct {
+	rest []byte // not decoded yet
+
+	// The placement that was decoded last.
+	atMs   int64
+	tile   blockTile
+	colour board.Colour
+}
+
+func (c *clip) decoder() clipDecoder {
+	_, placements := c.parts()
+	return clipDecoder{rest: placements}
+}
+
+// next decodes the next placement. There must be one.
+func (d *clipDecoder) next() {
+	sinceLastMs, timeBytes := binary.Varint(d.rest)
+	tileAndColour := d.rest[timeBytes:]
+	d.atMs += sinceLastMs
+	d.tile = blockTile(binary.LittleEndian.Uint16(tileAndColour))
+	d.colour = board.Colour(tileAndColour[2])
+	d.rest = tileAndColour[tileAndColourBytes:]
+}
+
+// mayHaveMoreUpTo reports whether a placement of atMs or earlier may still follow. s is the clip's segment.
+// The placements are only roughly in time order: each is at most s.MaxDelayMs earlier than those before it.
+func (d *clipDecoder) mayHaveMoreUpTo(atMs int64, s store.Segment) bool {
+	return len(d.rest) > 0 && d.atMs-s.MaxDelayMs <= atMs
+}
+
+// upTo returns the encoded placements, up to and including the last one of atMs or earlier. s is the clip's segment.
 func (c *clip) upTo(s store.Segment, atMs int64) []byte {
 	var from clipMark
 	for _, mark := range c.marks {
@@ -79,70 +116,88 @@ func (c *clip) upTo(s store.Segment, atMs int64) []byte {
 			from = mark
 		}
 	}
-	_, all := c.parts()
-	read, end := from.offset, from.offset
-	for placedMs := from.lastMs; read < len(all) && placedMs-s.MaxDelayMs <= atMs; {
-		sinceLastMs, n := binary.Varint(all[read:])
-		placedMs, read = placedMs+sinceLastMs, read+n+3
-		if placedMs <= atMs {
-			end = read
+	_, placements := c.parts()
+	end := from.offset
+	d := clipDecoder{rest: placements[from.offset:], atMs: from.lastMs}
+	for d.mayHaveMoreUpTo(atMs, s) {
+		d.next()
+		if d.atMs <= atMs {
+			end = len(placements) - len(d.rest)
 		}
 	}
-	return all[:end]
+	return placements[:end]
 }
 
 // tiles yields the tile of each placement, in the order of the journal.
 func (c *clip) tiles(yield func(blockTile) bool) {
-	for _, rest := c.parts(); len(rest) > 0; {
-		_, n := binary.Varint(rest)
-		if !yield(blockTile(binary.LittleEndian.Uint16(rest[n:]))) {
+	d := c.decoder()
+	for len(d.rest) > 0 {
+		d.next()
+		if !yield(d.tile) {
 			return
 		}
-		rest = rest[n+3:]
 	}
 }
 
 // start returns the block's tiles before the clip's first placement.
-func (c *clip) start(b board.BlockID) (blockChunks, error) {
+func (c *clip) start(id board.BlockID) (*blockChunks, error) {
 	compressed, _ := c.parts()
 	encoded, err := s2.Decode(nil, compressed)
 	if err != nil {
-		return blockChunks{}, fmt.Errorf("unpack a clip: %w", err)
+		return nil, fmt.Errorf("unpack a clip: %w", err)
 	}
-	checkpoint, err := store.DecodeCheckpoint(b, encoded)
-	return checkpoint.Chunks, err
+	checkpoint, err := store.DecodeCheckpoint(id, encoded)
+	return &checkpoint.Chunks, err
 }
 
-// play paints the placements up to and including atMs onto chunks, and returns those.
-// If chunks is nil, it begins with the clip's checkpoint. s is the clip's segment.
-func (c *clip) play(b board.BlockID, s store.Segment, chunks *blockChunks, atMs int64) (*blockChunks, error) {
-	start, err := c.start(b)
+// play returns the clip's checkpoint with the placements up to and including atMs on it. s is the clip's segment.
+func (c *clip) play(id board.BlockID, s store.Segment, atMs int64) (*blockChunks, error) {
+	chunks, err := c.start(id)
 	if err != nil {
 		return nil, err
 	}
-	var sequences [board.BlockChunks]uint64 // they have no gaps (I4), so the clip need not store them
-	for i, chunk := range start {
+	c.paint(chunks, sequencesOf(chunks), id, s, atMs)
+	return chunks, nil
+}
+
+// playOnto is like play, but paints onto the result of an earlier clip.
+func (c *clip) playOnto(chunks *blockChunks, id board.BlockID, s store.Segment, atMs int64) error {
+	start, err := c.start(id)
+	if err != nil {
+		return err
+	}
+	c.paint(chunks, sequencesOf(start), id, s, atMs)
+	return nil
+}
+
+// chunkSequences has the sequence number of each chunk of a block.
+type chunkSequences [board.BlockChunks]uint64
+
+func sequencesOf(chunks *blockChunks) chunkSequences {
+	var sequences chunkSequences
+	for i, chunk := range chunks {
 		if chunk != nil {
 			sequences[i] = chunk.Sequence
 		}
 	}
-	if chunks == nil {
-		chunks = &start
-	}
-	_, rest := c.parts()
-	for placedMs := int64(0); len(rest) > 0 && placedMs-s.MaxDelayMs <= atMs; {
-		sinceLastMs, n := binary.Varint(rest)
-		tile, colour := blockTile(binary.LittleEndian.Uint16(rest[n:])), board.Colour(rest[n+2])
-		placedMs, rest = placedMs+sinceLastMs, rest[n+3:]
-		i := tile.chunk()
+	return sequences
+}
+
+// paint paints the placements up to and including atMs onto chunks. sequences are those of the clip's checkpoint.
+// Sequence numbers have no gaps (I4). So paint counts on from these, and the clip need not store any.
+func (c *clip) paint(chunks *blockChunks, sequences chunkSequences, id board.BlockID, s store.Segment, atMs int64) {
+	d := c.decoder()
+	for d.mayHaveMoreUpTo(atMs, s) {
+		d.next()
+		i := d.tile.chunk()
 		sequences[i]++
-		if placedMs > atMs {
+		if d.atMs > atMs {
 			continue
 		}
 		if chunks[i] == nil {
-			chunks[i] = &board.PastChunk{Chunk: b.Chunk(i), Tiles: new(board.Tiles)}
+			chunks[i] = &board.PastChunk{Chunk: id.Chunk(i), Tiles: new(board.Tiles)}
 		}
-		chunks[i].Sequence, chunks[i].Tiles[tile.tile()] = sequences[i], colour
+		chunks[i].Sequence = sequences[i]
+		chunks[i].Tiles[d.tile.inChunk()] = d.colour
 	}
-	return chunks, nil
 }

@@ -1,82 +1,112 @@
 package past
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 )
 
-// Fingerprints returns a number for each block that overlaps a valid rectangle and had been painted by a time. The number changes if the
-// block's public picture of that time changes, and rarely otherwise. settled is as in BoardAt.
+// unpainted is the fingerprint of a block before its first placement.
+const unpainted = 0
+
+// Fingerprints returns a fingerprint for each block that overlaps a valid rectangle, and had been painted by a time.
+// It changes if the block's public picture of that time changes, and rarely otherwise. settled is as in BoardAt.
 //
 // Cost: like BoardAt, but it plays no clip.
-func (p *Past) Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_ map[board.BlockID]uint64, settled bool, _ error) {
-	ids, w, err := p.publicBlocks(ctx, atMs, area)
+func (p *Past) Fingerprints(
+	ctx context.Context, atMs int64, area board.Rect,
+) (fingerprints map[board.BlockID]uint64, settled bool, err error) {
+	q, err := p.newPublicQuery(ctx, atMs, area)
 	if err != nil {
 		return nil, false, err
 	}
-	fingerprints := make(map[board.BlockID]uint64, len(ids))
-	read := func(b *block) (blockPicture, error) {
-		v, err := p.rules.Visibility(ctx)
+	read := func(b *block) (blockResult, error) {
+		visibility, err := p.rules.Visibility(ctx)
 		if err != nil {
-			return blockPicture{}, err
+			return blockResult{}, err
 		}
-		err = b.updatePatches(ctx, p.affected)
-		return blockPicture{fingerprint: b.visibleFingerprint(v, atMs)}, err
+		if err := b.updatePatches(ctx, p.affected); err != nil {
+			return blockResult{}, err
+		}
+		return blockResult{fingerprint: b.visibleFingerprint(visibility, atMs)}, nil
 	}
-	err = p.eachBlock(ctx, p.readers, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
-		if picture.fingerprint != 0 {
-			fingerprints[id] = picture.fingerprint
+	fingerprints = make(map[board.BlockID]uint64, len(q.blocks))
+	err = p.run(ctx, q, read, func(id board.BlockID, result blockResult) {
+		if result.fingerprint != unpainted {
+			fingerprints[id] = result.fingerprint
 		}
 	})
-	return fingerprints, err == nil && atMs < w.settledBeforeMs, err
+	return fingerprints, err == nil && q.settled(), err
 }
 
-// BlocksAt is like BoardAt for some blocks that Fingerprints has just returned. visit gets each block's painted chunks in order,
-// with the fingerprint of exactly that picture.
-func (p *Past) BlocksAt(ctx context.Context, atMs int64, ids []board.BlockID, visit func(board.BlockID, uint64, []board.PastChunk)) error {
-	read := func(b *block) (blockPicture, error) {
-		v, err := p.rules.Visibility(ctx)
+// BlocksAt is like BoardAt, for some blocks that Fingerprints has just returned.
+// visit gets each block's painted chunks in order, with the fingerprint of exactly that picture.
+func (p *Past) BlocksAt(
+	ctx context.Context, atMs int64, ids []board.BlockID,
+	visit func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk),
+) error {
+	q := &query{atMs: atMs, blocks: ids, watermark: p.lastWatermark(), readers: p.readers}
+	if !p.store.Capabilities().Shared {
+		q.readers = 1 // so a caller that pauses in visit pauses all of the work
+	}
+	read := func(b *block) (blockResult, error) {
+		visibility, err := p.rules.Visibility(ctx)
 		if err != nil {
-			return blockPicture{}, err
+			return blockResult{}, err
 		}
-		chunks, err := b.visibleAt(ctx, p.affected, v, atMs)
-		return blockPicture{chunks, b.visibleFingerprint(v, atMs)}, err
+		chunks, err := b.visibleAt(ctx, p.affected, visibility, atMs)
+		if err != nil {
+			return blockResult{}, err
+		}
+		return blockResult{chunks: chunks, fingerprint: b.visibleFingerprint(visibility, atMs)}, nil
 	}
-	w := *cmp.Or(p.watermark.Load(), &watermark{})
-	readers := 1 // so that a caller who rests between blocks stops all of the work
-	if p.store.Capabilities().Shared {
-		readers = p.readers // they mostly wait for the network
-	}
-	return p.eachBlock(ctx, readers, ids, w, atMs, read, func(id board.BlockID, picture blockPicture) {
-		visit(id, picture.fingerprint, picture.painted())
+	return p.run(ctx, q, read, func(id board.BlockID, result blockResult) {
+		visit(id, result.fingerprint, result.paintedChunks())
 	})
 }
 
-// fingerprint returns a hash of the placements and the patches that make the block's public picture at a time. It is 0 before the first placement.
-func (b *block) fingerprint(atMs int64) uint64 {
+// publicFingerprint returns a hash of the placements and the patches from which publicAt draws the block at a time.
+func (b *block) publicFingerprint(atMs int64) uint64 {
 	var sources []byte
 	for _, s := range slices.Backward(b.segments) {
-		if s.EarliestMs <= atMs { // the last segment that counts stands for all before it
+		if s.EarliestMs <= atMs { // the origin of the last segment that matters stands for all before it
 			sources = binary.LittleEndian.AppendUint64(sources, uint64(s.Origin))
 			break
 		}
 	}
 	if b.tail.EarliestMs <= atMs {
-		sources = binary.LittleEndian.AppendUint64(sources, xxhash.Sum64(b.tailClip.upTo(b.tail, atMs)))
+		tailHash := xxhash.Sum64(b.tailClip.upTo(b.tail, atMs))
+		sources = binary.LittleEndian.AppendUint64(sources, tailHash)
 	}
-	if sources == nil {
-		return 0
+	if len(sources) == 0 {
+		return unpainted
 	}
 	for _, p := range b.patches.List {
 		if p.includes(atMs) {
-			sources = append(binary.LittleEndian.AppendUint16(sources, uint16(p.Tile)), byte(p.Colour))
+			sources = binary.LittleEndian.AppendUint16(sources, uint16(p.Tile))
+			sources = append(sources, byte(p.Colour))
 		}
 	}
 	return xxhash.Sum64(sources)
+}
+
+// visibleFingerprint is like publicFingerprint, for the picture of visibleAt.
+func (b *block) visibleFingerprint(visibility *history.Visibility, atMs int64) uint64 {
+	fingerprint := b.publicFingerprint(atMs)
+	if fingerprint == unpainted {
+		return unpainted
+	}
+	rule := visibility.Rule()
+	for _, stamp := range visibility.UnopenedStamps(b.id.Rect(), atMs) {
+		beforeStamp := b.publicFingerprint(stamp.AtMs - 1)
+		allJobs := rule.Origin(len(rule.Jobs()))
+		fingerprint = xxhash.Sum64(fmt.Appendln(nil, fingerprint, stamp, beforeStamp, allJobs))
+	}
+	return fingerprint
 }

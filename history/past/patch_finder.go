@@ -3,7 +3,6 @@ package past
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -12,28 +11,120 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// patchFinder finds the patches of one tile from some time on. It gets the tile's placements backwards, from the last in the journal
-// or from an anchor.
+// recompute replaces the patches of the stale tiles in a list. It reads only the histories of those tiles.
+func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches, stale staleTiles) (patches, error) {
+	finders := map[blockTile]*patchFinder{}
+	earliestMs := history.Never
+	for tile, changed := range stale {
+		finders[tile] = newPatchFinder(rule, tile.point(b.id), changed.firstMs)
+		earliestMs = min(earliestMs, changed.firstMs)
+	}
+	anchors, err := b.findAnchors(ctx, rule, stale)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.readHistories(ctx, finders, anchors, b.versionBefore(earliestMs)); err != nil {
+		return nil, err
+	}
+	if err := b.finishFinders(ctx, finders, list, earliestMs-1); err != nil {
+		return nil, err
+	}
+
+	var found patches
+	for tile, finder := range finders {
+		keepFromMs := history.Never
+		if start, ok := anchors[tile]; ok {
+			keepFromMs = start.atMs
+		}
+		list.endAt(tile, finder.fromMs, keepFromMs)
+		found = append(found, finder.found...)
+	}
+	list = append(list, found...)
+	slices.SortFunc(list, func(a, b patch) int { return cmp.Compare(a.Tile, b.Tile) })
+	return list, nil
+}
+
+// readHistories gives each finder the placements of its tile, backwards from its anchor or else from the newest one.
+// It stops when the finder is done, or has got all placements after a version.
+func (b *block) readHistories(
+	ctx context.Context, finders map[blockTile]*patchFinder, anchors map[blockTile]anchor, after uint64,
+) error {
+	var state *store.BlockState // only the tiles without an anchor need it
+	if len(anchors) < len(finders) {
+		var err error
+		state, _, err = store.ReplayBlock(ctx, b.store, b.id)
+		if err != nil {
+			return err
+		}
+	}
+	starts := map[board.Point]uint64{}
+	for tile := range finders {
+		var version uint64
+		if start, ok := anchors[tile]; ok {
+			version = start.version
+		} else {
+			version = tile.newestVersionIn(state)
+		}
+		if version > after {
+			starts[tile.point(b.id)] = version
+		}
+	}
+	return journal.WalkTiles(ctx, b.store, b.id, starts, func(p *board.Placement, version uint64) (more bool) {
+		finder := finders[blockTileOf(p.Point())]
+		if version <= b.tail.Version { // the clips do not have later commits yet, so the patches must not either
+			finder.add(p)
+		}
+		return !finder.done() && p.PreviousVersion > after
+	})
+}
+
+// finishFinders tells the finders that are not done what their tiles showed at a time before all stale placements.
+// The clips and the old patches know that, so the rest of the histories need not be read.
+func (b *block) finishFinders(ctx context.Context, finders map[blockTile]*patchFinder, old patches, atMs int64) error {
+	var actual *blockChunks // it is drawn when the first finder needs it
+	for tile, finder := range finders {
+		if finder.done() {
+			continue
+		}
+		if actual == nil {
+			var err error
+			actual, err = b.actualAt(ctx, atMs)
+			if err != nil {
+				return err
+			}
+		}
+		if patched := old.find(tile, atMs); patched != nil {
+			finder.addHidden(atMs, tile.colourIn(actual))
+			finder.addPublic(atMs, patched.Colour)
+		} else {
+			finder.addPublic(atMs, tile.colourIn(actual))
+		}
+	}
+	return nil
+}
+
+// patchFinder finds the patches of one tile from some time on. It gets the tile's placements backwards.
 //
-// A tile shows its last placement in journal order whose time has come. So going back, a placement matters only
-// until the earliest time among those that follow it.
+// At any time, a tile shows the last placement in journal order whose timestamp is not later.
+// So a placement shows only until the earliest timestamp among those that follow it in the journal.
 type patchFinder struct {
 	rule   *history.Rule
 	at     board.Point
 	fromMs int64
 	found  patches
 
-	actualMs int64 // from this time on, the placements so far decide what the tile really showed
-	publicMs int64 // the same for what the public sees; never earlier than actualMs
+	earliestMs       int64 // the earliest timestamp of the placements so far
+	earliestPublicMs int64 // the same for the public ones among them
 }
 
 func newPatchFinder(rule *history.Rule, at board.Point, fromMs int64) *patchFinder {
-	return &patchFinder{rule: rule, at: at, fromMs: fromMs, actualMs: math.MaxInt64, publicMs: math.MaxInt64}
+	return &patchFinder{rule: rule, at: at, fromMs: fromMs, earliestMs: history.Never, earliestPublicMs: history.Never}
 }
 
-// done reports whether earlier placements make no difference.
-func (f *patchFinder) done() bool { return f.publicMs <= f.fromMs }
+// done reports whether older placements make no difference.
+func (f *patchFinder) done() bool { return f.earliestPublicMs <= f.fromMs }
 
+// add takes the next older placement of the tile.
 func (f *patchFinder) add(p *board.Placement) {
 	if f.rule.Public(p) {
 		f.addPublic(p.AtMs, p.Colour)
@@ -42,97 +133,26 @@ func (f *patchFinder) add(p *board.Placement) {
 	}
 }
 
+// addPublic takes a public placement. The public sees it until the next public one.
+// If a hidden placement covers it before that, it needs a patch from then on.
 func (f *patchFinder) addPublic(atMs int64, colour board.Colour) {
-	if hiddenMs := max(atMs, f.actualMs, f.fromMs); hiddenMs < f.publicMs {
-		f.found = append(f.found, patch{FromMs: hiddenMs, ToMs: f.publicMs, Tile: blockTileOf(f.at), Colour: colour})
+	coveredMs := max(atMs, f.earliestMs)
+	needed := patch{FromMs: max(coveredMs, f.fromMs), ToMs: f.earliestPublicMs, Tile: blockTileOf(f.at), Colour: colour}
+	if needed.FromMs < needed.ToMs {
+		f.found = append(f.found, needed)
 	}
-	f.actualMs, f.publicMs = min(f.actualMs, atMs), min(f.publicMs, atMs)
+	f.earliestMs = min(f.earliestMs, atMs)
+	f.earliestPublicMs = min(f.earliestPublicMs, atMs)
 }
 
+// addHidden takes a hidden placement.
 func (f *patchFinder) addHidden(atMs int64, colour board.Colour) {
 	// A clear writes no record for a tile that has colour 0. It must still clear what the public sees there.
 	if colour == 0 {
-		if clearMs := f.rule.NextClearMs(f.at, atMs); clearMs < f.actualMs {
+		clearMs := f.rule.NextClearMs(f.at, atMs)
+		if clearMs < f.earliestMs {
 			f.addPublic(clearMs, 0)
 		}
 	}
-	f.actualMs = min(f.actualMs, atMs)
-}
-
-// finish stands in for all earlier placements. It gets the actual block at a time before fromMs, and the tile's patch then, if any.
-func (f *patchFinder) finish(actual *blockChunks, patched *patch, atMs int64) {
-	var colour board.Colour
-	if tile := blockTileOf(f.at); actual[tile.chunk()] != nil {
-		colour = actual[tile.chunk()].Tiles[tile.tile()]
-	}
-	if patched != nil {
-		f.addHidden(atMs, colour)
-		colour = patched.Colour
-	}
-	f.addPublic(atMs, colour)
-}
-
-// recompute replaces the patches of stale tiles. It reads only the histories of those tiles.
-func (b *block) recompute(ctx context.Context, rule *history.Rule, list patches, stale staleTiles) (patches, error) {
-	finders, fromMs := map[blockTile]*patchFinder{}, int64(math.MaxInt64)
-	for tile, changed := range stale {
-		finders[tile] = newPatchFinder(rule, tile.point(b.id), changed.firstMs)
-		fromMs = min(fromMs, changed.firstMs)
-	}
-	anchors, err := b.findAnchors(ctx, rule, stale)
-	if err == nil {
-		err = b.readHistories(ctx, finders, anchors, b.versionBefore(fromMs))
-	}
-	if err != nil {
-		return nil, err
-	}
-	var before *blockChunks // the walk has stopped at a checkpoint; this picture and the old patches say what came earlier
-	var found patches
-	for tile, f := range finders {
-		if !f.done() && before == nil {
-			if before, err = b.at(ctx, fromMs-1); err != nil {
-				return nil, err
-			}
-		}
-		if !f.done() {
-			f.finish(before, list.find(tile, fromMs-1), fromMs-1)
-		}
-		keepFromMs := int64(math.MaxInt64)
-		if a, ok := anchors[tile]; ok {
-			keepFromMs = a.atMs
-		}
-		list.end(tile, f.fromMs, keepFromMs)
-		found = append(found, f.found...)
-	}
-	list = append(list, found...)
-	slices.SortFunc(list, func(a, b patch) int { return cmp.Compare(a.Tile, b.Tile) })
-	return list, nil
-}
-
-// readHistories gives each finder the placements of its tile, from its anchor or else from the newest one.
-// It goes back until the finder is done, or has got all after a version.
-func (b *block) readHistories(ctx context.Context, finders map[blockTile]*patchFinder, anchors map[blockTile]anchor, after uint64) (err error) {
-	var state *store.BlockState
-	if len(anchors) < len(finders) {
-		if state, _, err = store.ReplayBlock(ctx, b.store, b.id); err != nil {
-			return err
-		}
-	}
-	newest := map[board.Point]uint64{}
-	for tile := range finders {
-		version := anchors[tile].version
-		if version == 0 {
-			version = newestVersion(state, tile)
-		}
-		if version > after {
-			newest[tile.point(b.id)] = version
-		}
-	}
-	return journal.WalkTiles(ctx, b.store, b.id, newest, func(p *board.Placement, version uint64) bool {
-		finder := finders[blockTileOf(p.Point())]
-		if version <= b.tail.Version { // clips do not have later commits yet
-			finder.add(p)
-		}
-		return !finder.done() && p.PreviousVersion > after
-	})
+	f.earliestMs = min(f.earliestMs, atMs)
 }

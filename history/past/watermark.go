@@ -7,52 +7,76 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
-// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
-const settledAfterMs = 600_000
+const (
+	// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
+	settledAfterMs = 600_000
+	// watermarkMaxAge is how long a watermark is used. It expires because it relies on the node's clock.
+	watermarkMaxAge = 2 * checkpointInterval
+)
 
 // watermark says which part of the past can no longer change. Boards of that part need no reads of new commits.
 type watermark struct {
-	settledBeforeMs int64 // every earlier placement is on the board
+	settledBeforeMs int64 // every earlier placement is in its block's journal
 	foundAt         time.Time
 }
 
-// includes reports whether a time is settled. A watermark expires, because it relies on the node's clock.
-func (w *watermark) includes(atMs int64, now time.Time) bool {
-	return w != nil && atMs < w.settledBeforeMs && now.Sub(w.foundAt) < 2*checkpointInterval
+// nothingSettled is the watermark that includes no time.
+var nothingSettled = watermark{}
+
+// includes reports whether a time is settled, and the watermark has not expired.
+func (w watermark) includes(atMs int64, now time.Time) bool {
+	return atMs < w.settledBeforeMs && now.Sub(w.foundAt) < watermarkMaxAge
 }
 
-// watermarkFor returns the last watermark if it includes a time. Otherwise it finds a new one, which may not include it either.
-// A time is settled if no outbox holds a placement up to it. Also, each shard must have committed after it,
-// unless it is more than settledAfterMs ago.
+// lastWatermark returns the last watermark that was found.
+func (p *Past) lastWatermark() watermark {
+	if last := p.watermark.Load(); last != nil {
+		return *last
+	}
+	return nothingSettled
+}
+
+// watermarkFor returns the last watermark if it includes a time.
+// Otherwise it finds a new one, which may not include that time either.
 func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) {
 	now := p.now()
-	if w := p.watermark.Load(); w.includes(atMs, now) {
-		return *w, nil
+	if last := p.lastWatermark(); last.includes(atMs, now) {
+		return last, nil
 	}
 	byShard := make([]int64, board.Shards)
-	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) error { // a head may wait for a commit, in any store
-		head, err := p.store.Head(ctx, store.Shard(shard))
-		if err != nil {
-			return err
-		}
-		state, err := store.DecodeShardState(shard, head.State)
-		if err != nil {
-			return fmt.Errorf("%v: %w", store.Shard(shard), err)
-		}
-		byShard[shard] = max(state.LastAtMs, now.UnixMilli()-settledAfterMs)
-		for i := range state.Outbox {
-			byShard[shard] = min(byShard[shard], state.Outbox[i].AtMs)
-		}
-		return nil
+	// Even the embedded store gets many readers here, because reading a head may wait for a commit.
+	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) (err error) {
+		byShard[shard], err = shardSettledBeforeMs(ctx, p.store, shard, now)
+		return err
 	})
 	if err != nil {
-		return watermark{}, err
+		return nothingSettled, err
 	}
-	w := watermark{settledBeforeMs: slices.Min(byShard), foundAt: now}
-	p.watermark.Store(&w)
-	return w, nil
+	found := watermark{settledBeforeMs: slices.Min(byShard), foundAt: now}
+	p.watermark.Store(&found)
+	return found, nil
+}
+
+// shardSettledBeforeMs returns a time before which all placements of a shard are in the blocks' journals.
+// The shard must have committed since that time, unless the time is more than settledAfterMs ago.
+// And its outbox must hold no earlier placement.
+func shardSettledBeforeMs(ctx context.Context, st history.Reader, shard int, now time.Time) (int64, error) {
+	head, err := st.Head(ctx, store.Shard(shard))
+	if err != nil {
+		return 0, err
+	}
+	state, err := store.DecodeShardState(shard, head.State)
+	if err != nil {
+		return 0, fmt.Errorf("%v: %w", store.Shard(shard), err)
+	}
+	beforeMs := max(state.LastAtMs, now.UnixMilli()-settledAfterMs)
+	for i := range state.Outbox {
+		beforeMs = min(beforeMs, state.Outbox[i].AtMs)
+	}
+	return beforeMs, nil
 }

@@ -4,10 +4,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"time"
 
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store"
 )
 
 const (
@@ -19,41 +23,48 @@ const (
 	prepareTimeMax = 5 * time.Second
 )
 
-// Worker returns the work of keeping checkpoints, clips and patches current, so that no request has to read a long journal.
-// On a board that is sent whole, it does the same for the last hour's heat map. A larger board has no view that everybody asks for.
+// Worker returns the work of keeping checkpoints, clips and patches current, so that no request reads a long journal.
 //
-// In a cluster, the node that runs the jobs writes the checkpoints in time. The others read ahead only now and then, so that more
-// nodes cost the store few more requests.
+// In a cluster, the node that runs the jobs writes the checkpoints in time. The others catch up less often,
+// so that more nodes cost the store few more requests.
 func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	var caughtUpAt time.Time
 	round := func(ctx context.Context) error {
 		if !runsJobs() && p.now().Sub(caughtUpAt) < readAheadInterval {
 			return nil
 		}
-		err := p.catchUp(ctx)
-		if err == nil {
-			caughtUpAt = p.now()
+		if err := p.catchUp(ctx); err != nil {
+			return err
 		}
-		return err
+		caughtUpAt = p.now()
+		return nil
 	}
 	return worker.Worker{
-		Name: "checkpoints", Outage: "past boards and the heat map are not prepared, so they load slowly",
-		Delay: checkpointInterval, Every: checkpointInterval, Round: round,
+		Name:   "checkpoints",
+		Outage: "past boards and the heat map are not prepared, so they load slowly",
+		Delay:  checkpointInterval,
+		Every:  checkpointInterval,
+		Round:  round,
 	}
 }
 
 func (p *Past) catchUp(ctx context.Context) error {
-	now := p.now()
-	settings, err := p.SettingsAt(ctx, now.UnixMilli())
+	nowMs := p.now().UnixMilli()
+	settings, err := p.SettingsAt(ctx, nowMs)
 	if err != nil {
 		return err
 	}
-	if _, _, err := p.Fingerprints(ctx, now.UnixMilli(), settings.Bounds()); err != nil { // it reads the commits, and updates the patches
+	// Asking for the fingerprints makes each block read its new commits, and update its patches.
+	if _, _, err := p.Fingerprints(ctx, nowMs, settings.Bounds()); err != nil {
 		return err
 	}
 	p.affected.forget()
+
+	// If the board is small enough to be sent whole, all visitors ask for the same heat map. So prepare it.
 	if settings.Whole() {
-		if _, err := p.Heat(ctx, now.Add(-time.Hour).UnixMilli(), now.UnixMilli(), settings.Bounds(), 1); err != nil {
+		const tilesPerPixel = 1
+		hourAgoMs := nowMs - time.Hour.Milliseconds()
+		if _, err := p.Heat(ctx, hourAgoMs, nowMs, settings.Bounds(), tilesPerPixel); err != nil {
 			return err
 		}
 	}
@@ -65,8 +76,9 @@ func (p *Past) prepareClips(ctx context.Context) error {
 	p.mu.Lock()
 	blocks := slices.Collect(maps.Values(p.blocks))
 	p.mu.Unlock()
-	for began := time.Now(); len(blocks) > 0 && time.Since(began) < prepareTimeMax; {
-		found, err := blocks[0].prepare(ctx)
+	began := time.Now()
+	for len(blocks) > 0 && time.Since(began) < prepareTimeMax {
+		found, err := blocks[0].writeMissingClip(ctx)
 		if err != nil {
 			return fmt.Errorf("history: prepare past boards: %w", err)
 		}
@@ -75,4 +87,56 @@ func (p *Past) prepareClips(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// writeMissingClip writes the next clip that has no file, and reports whether there was one.
+// Unlike the other methods of block, it takes the lock itself.
+func (b *block) writeMissingClip(ctx context.Context) (found bool, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for b.clipsChecked < len(b.segments) && b.files.writable(ctx) {
+		n := b.clipsChecked
+		file := b.clipFile(n, b.segments[n])
+		if b.files.exists(file) {
+			b.clipsChecked++
+			continue
+		}
+		made, err := b.makeClip(ctx, n)
+		if err != nil {
+			return true, err
+		}
+		return true, b.files.write(ctx, file, made.bytes)
+	}
+	return false, nil
+}
+
+// WriteCheckpoints stores the checkpoints that are due in all blocks, as after an import.
+// It also writes their clips and index files into a node's cache folder, unless cacheDir is empty.
+func WriteCheckpoints(ctx context.Context, st store.Store, cacheDir string) error {
+	meta, err := st.Meta(ctx)
+	if err != nil {
+		return fmt.Errorf("history: %w", err)
+	}
+	ids, err := history.BlocksOf(ctx, st, board.Everywhere())
+	if err != nil {
+		return err
+	}
+	var noSettings SettingsHistory // checkpoints do not depend on the settings
+	p := New(st, noSettings, cacheDir, meta.Epoch)
+	readers := max(p.readers, runtime.GOMAXPROCS(0))
+	return worker.InParallel(readers, len(ids), func(i int) error { return p.newBlock(ids[i]).writeAll(ctx) })
+}
+
+// writeAll writes all checkpoints and files of a block that no other goroutine uses.
+func (b *block) writeAll(ctx context.Context) error {
+	defer b.saveIndex(ctx)
+	if err := b.update(ctx); err != nil {
+		return err
+	}
+	for {
+		found, err := b.writeMissingClip(ctx)
+		if err != nil || !found {
+			return err
+		}
+	}
 }
