@@ -20,7 +20,7 @@ type CurrentEvent struct {
 
 // closing is the last closing of the board, as of one version of the settings.
 type closing struct {
-	version uint64
+	version uint64                // of the newest settings that were read
 	openMs  int64                 // the time of the last version under which the board was open
 	closed  *board.SettingsRecord // the version that closed it; nil if none has
 }
@@ -72,14 +72,15 @@ func (e *CurrentEvent) Closing(ctx context.Context) (*board.SettingsRecord, erro
 // lastClosing finds the first version that has closed the board since it was last open.
 func lastClosing(versions []board.SettingsRecord) *closing {
 	c := &closing{}
-	for _, v := range slices.Backward(versions) {
-		c.version = max(c.version, v.Version)
-		if !v.Frozen && v.State == board.StateLoaded {
-			c.openMs = v.AtMs
+	for _, settings := range slices.Backward(versions) {
+		c.version = max(c.version, settings.Version)
+		open := !settings.Frozen && settings.State == board.StateLoaded
+		if open {
+			c.openMs = settings.AtMs
 			return c
 		}
-		if v.StaysClosed() {
-			c.closed = &v
+		if settings.StaysClosed() {
+			c.closed = &settings
 		}
 	}
 	return &closing{version: c.version} // the board has never been open

@@ -96,7 +96,7 @@ func (r *Rollback) planBlock(
 	if err != nil {
 		return nil, err
 	}
-	affects, err := r.tileFilter(ctx, st, block, rule)
+	affects, err := r.newTileFilter(ctx, st, block, rule)
 	if err != nil {
 		return nil, err
 	}
@@ -119,8 +119,8 @@ func (r *Rollback) planBlock(
 // tileFilter reports whether a job affects a tile. version is that of the commit with the tile's newest placement.
 type tileFilter func(at board.Point, shown board.Colour, version uint64) bool
 
-// tileFilter returns the job's filter for the tiles of a block.
-func (r *Rollback) tileFilter(
+// newTileFilter returns the job's filter for the tiles of a block.
+func (r *Rollback) newTileFilter(
 	ctx context.Context, st history.Reader, block board.BlockID, rule *history.Rule,
 ) (tileFilter, error) {
 	if r.namesUsers() {

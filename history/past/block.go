@@ -195,7 +195,7 @@ func (b *block) checkpointBefore(atMs int64) int {
 	return sort.Search(len(b.segments), func(n int) bool { return b.segments[n].LatestMs >= atMs })
 }
 
-// versionBefore returns the last commit that this checkpoint includes, or 0 for checkpoint 0.
+// versionBefore returns the last commit of the last checkpoint whose placements are all earlier than a time, or 0.
 func (b *block) versionBefore(atMs int64) uint64 {
 	return b.checkpointVersion(b.checkpointBefore(atMs))
 }

@@ -60,7 +60,8 @@ func (t *tally) recountBlock(ctx context.Context, id board.BlockID) error {
 }
 
 // recountWalk reads a block's journal backwards, and collects the correction of its counts.
-// It follows the history of each stale tile until it knows the owner, and has passed all that may have changed.
+// It follows the history of each tile in the stale areas until it knows the owner.
+// It continues until it has passed all placements that may have become hidden or public.
 type recountWalk struct {
 	block      *blockProgress
 	oldRule    *history.Rule
