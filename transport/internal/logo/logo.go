@@ -1,4 +1,7 @@
-// Package logo turns a host's picture into an event's logo and icon. Only the pixels survive, so no script or metadata reaches players.
+// Package logo turns a host's picture into an event's logo and icon.
+// Only the pixels survive, so no script or metadata reaches players.
+//
+// Begin with Clean.
 package logo
 
 import (
@@ -21,24 +24,30 @@ const (
 	IconSide = 192
 )
 
-// Clean returns a picture as a small, upright PNG. Of an animation it takes the first frame. Errors say what the host should do.
+// Clean returns a picture as a small, upright PNG. Of an animation, it takes the first frame.
+// Errors say what the host should do.
 func Clean(file []byte) ([]byte, error) {
 	picture, err := imagefile.Decode(file, imagefile.NodeMemoryMax)
 	if err != nil {
 		return nil, err
 	}
-	limit := image.Pt(widthMax, heightMax)
-	size := picture.Size()
-	if size.X > limit.X || size.Y > limit.Y {
-		size = fit(size, limit)
+	original := picture.Size()
+	size := original
+	if size.X > widthMax || size.Y > heightMax {
+		size = fit(size, image.Pt(widthMax, heightMax))
 	}
-	// The smooth scaler is too slow for a photo, so shrink that by a whole factor first.
-	factor := max(1, max(picture.Size().X/widthMax, picture.Size().Y/heightMax)/2)
-	medium := picture.Shrink(image.Pt(max(1, picture.Size().X/factor), max(1, picture.Size().Y/factor)))
+
+	// The smooth scaler is too slow for a photo. So shrink that by a whole factor first, to at least twice the limit.
+	timesTooLarge := max(original.X/widthMax, original.Y/heightMax)
+	factor := max(1, timesTooLarge/2)
+	medium := picture.Shrink(image.Pt(max(1, original.X/factor), max(1, original.Y/factor)))
+
+	scaleX := float64(size.X) / float64(medium.Rect.Dx())
+	scaleY := float64(size.Y) / float64(medium.Rect.Dy())
+	scaling := f64.Aff3{scaleX, 0, 0, 0, scaleY, 0}
 	small := image.NewRGBA(image.Rectangle{Max: size})
-	scaleX, scaleY := float64(size.X)/float64(medium.Rect.Dx()), float64(size.Y)/float64(medium.Rect.Dy())
-	// Scale would be faster, but needs a buffer of up to 16 MiB.
-	draw.BiLinear.Transform(small, f64.Aff3{scaleX, 0, 0, 0, scaleY, 0}, medium, medium.Rect, draw.Src, nil)
+	// BiLinear.Scale would be faster, but needs a buffer of up to 16 MiB.
+	draw.BiLinear.Transform(small, scaling, medium, medium.Rect, draw.Src, nil)
 	return encode(small)
 }
 
@@ -54,13 +63,16 @@ func Icon(logo []byte) ([]byte, error) {
 	if size.X >= 2*picture.Bounds().Dx() {
 		scaler = draw.NearestNeighbor // keeps pixel art sharp
 	}
-	scaler.Scale(icon, image.Rectangle{Max: size}.Add(icon.Rect.Max.Sub(size).Div(2)), picture, picture.Bounds(), draw.Src, nil)
+	margin := icon.Rect.Max.Sub(size).Div(2)
+	centred := image.Rectangle{Min: margin, Max: margin.Add(size)}
+	scaler.Scale(icon, centred, picture, picture.Bounds(), draw.Src, nil)
 	return encode(icon)
 }
 
 // fit returns the largest size of the same shape within a limit.
 func fit(size, limit image.Point) image.Point {
-	if size.X*limit.Y > size.Y*limit.X {
+	widerThanLimit := size.X*limit.Y > size.Y*limit.X // compares the shapes
+	if widerThanLimit {
 		return image.Pt(limit.X, max(1, size.Y*limit.X/size.X))
 	}
 	return image.Pt(max(1, size.X*limit.Y/size.Y), limit.Y)
@@ -68,6 +80,7 @@ func fit(size, limit image.Point) image.Point {
 
 func encode(picture image.Image) ([]byte, error) {
 	var out bytes.Buffer
-	err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, picture)
+	encoder := png.Encoder{CompressionLevel: png.BestCompression}
+	err := encoder.Encode(&out, picture)
 	return out.Bytes(), err
 }

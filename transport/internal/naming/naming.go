@@ -1,4 +1,7 @@
-// Package naming replaces the IDs of users by their current names, in answers that are about to be sent. Begin with Apply.
+// Package naming replaces the IDs of users by their current names, in responses that are about to be sent.
+// The actors and the store know only IDs, and a response shows a name in the field of the ID.
+//
+// Begin with Apply.
 package naming
 
 import (
@@ -17,8 +20,10 @@ type Directory interface {
 // Namer returns the name of a user. Its methods replace IDs in place.
 type Namer func(board.UserID) board.Name
 
-// Apply looks up all users that visit passes to its Namer, and lets visit replace them. It calls visit twice.
-// The first Namer only collects the users, and changes nothing. After an error, some IDs remain.
+// Apply replaces the IDs in a response by names. visit must pass each ID of the response to a method of its Namer.
+// After an error, some IDs remain.
+//
+// Apply calls visit twice, so that it can look up all names at once. The first Namer only collects the IDs.
 func Apply(ctx context.Context, d Directory, visit func(Namer)) error {
 	var users []board.UserID
 	visit(func(user board.UserID) board.Name {
@@ -33,24 +38,26 @@ func Apply(ctx context.Context, d Directory, visit func(Namer)) error {
 // User replaces an ID by the short form of its name.
 func (n Namer) User(user *board.UserID) { *user = n(*user).Short() }
 
-// List is User for a list.
+// List replaces the IDs in a list.
 func (n Namer) List(list *board.UserList) {
 	users := list.Users()
 	Each(users, n.User)
 	*list = board.NewUserList(users...)
 }
 
-// By is User for the fields that say who has made a change. An operator's free text stays as it is.
+// By replaces the ID in a field that says who has made a change. An operator's free text there stays as it is.
 func (n Namer) By(by *string) { n.User((*board.UserID)(by)) }
 
-// Painter is User for the placement that everybody may see. It also sets the whole name, if that is longer.
-// It hides who moderated, so that trolls cannot single them out. Released clients expect some name there.
+// Painter replaces the ID in a placement that everybody may see. It sets long to the whole name, if that is longer.
+// It hides which moderator has painted a tile, so that trolls cannot single them out.
+// Released clients expect some name there, so all moderators get board.ModeratorName.
 func (n Namer) Painter(kind string, user *board.UserID, long *board.Name) {
 	name := board.Name(board.ModeratorName)
 	if *user == "" || ByPlayer(kind) {
 		name = n(*user)
 	}
-	*user, *long = name.Short(), name.Long()
+	*user = name.Short()
+	*long = name.Long()
 }
 
 // ByPlayer reports whether a placement of this kind is a player's own.

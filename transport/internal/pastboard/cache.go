@@ -1,8 +1,17 @@
-// Package pastboard encodes the public's past boards, and keeps them as files, so that each is drawn once. Begin with Cache.Draw.
-//
-// A file has the fingerprint of each block that it shows: a number that changes if the block's picture may have changed.
-// After a job, the cache compares the fingerprints before it serves the file again. It then draws only the blocks that differ.
+// Package pastboard encodes the past boards that the public sees, and keeps them as files, so that each is drawn once.
 // The files are derived from the store, so one that is missing or damaged only costs time.
+//
+// Terms:
+//
+//   - The rule decides which placements are public. A job, such as a rollback, gives it a new version.
+//   - A block's fingerprint is a number that changes if the block's picture may have changed.
+//   - A drawing is an encoded board with the fingerprints of its blocks. Each file holds one.
+//   - A board is settled once no placement of its time can still arrive.
+//
+// When the rule has a new version, the cache compares a file's fingerprints before it serves the file again.
+// It then draws only the blocks that differ.
+//
+// Begin with Cache.Draw in draw.go.
 package pastboard
 
 import (
@@ -20,16 +29,18 @@ import (
 	"github.com/placed-board/placed/transport/internal/picture"
 )
 
-// Bounds of the folder. Beyond them, the cache deletes the boards that are least likely to be needed; see evictionOrder.
+// Bounds of the folder. Beyond them, the cache deletes boards in evictionOrder.
 const (
 	bytesMax = 1 << 30
 	filesMax = 1024
 )
 
 const (
-	// openFilesMax is how many boards are served from their files at once. Open then fails, so slow clients cannot use up the file descriptors.
+	// openFilesMax is how many boards are served from their files at once. Beyond it, Open fails.
+	// So slow clients cannot use up the file descriptors.
 	openFilesMax = 128
-	// minuteBonus is how much longer a board of a whole minute counts as recently used. The page's slider stops at those.
+	// minuteBonus is how much longer a board counts as recently used if its time is a whole minute.
+	// The page's slider stops at those.
 	minuteBonus = time.Hour
 )
 
@@ -39,13 +50,18 @@ var errTooManyOpen = errors.New("pastboard: too many files are open")
 type Source interface {
 	// SettingsAt returns the settings that were active at a time.
 	SettingsAt(ctx context.Context, atMs int64) (board.Settings, error)
-	// RuleVersion returns a number that changes whenever a job or an open area may have changed what is public.
-	// It is quick.
+	// RuleVersion returns the version of the rule. It is quick.
+	// The version changes whenever a job or an open area may have changed what is public.
 	RuleVersion(ctx context.Context) (int, error)
-	// Fingerprints returns those of the painted blocks that overlap an area. settled reports that no placement of that time can still arrive.
-	Fingerprints(ctx context.Context, atMs int64, area board.Rect) (_ map[board.BlockID]uint64, settled bool, err error)
+	// Fingerprints returns the fingerprints of the painted blocks that overlap an area.
+	Fingerprints(
+		ctx context.Context, atMs int64, area board.Rect,
+	) (fingerprints map[board.BlockID]uint64, settled bool, err error)
 	// BlocksAt visits the public picture of some of those blocks, in any order. Calls of visit never overlap.
-	BlocksAt(ctx context.Context, atMs int64, ids []board.BlockID, visit func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk)) error
+	BlocksAt(
+		ctx context.Context, atMs int64, ids []board.BlockID,
+		visit func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk),
+	) error
 }
 
 // Folder is where a cache keeps its files.
@@ -81,11 +97,11 @@ type Board struct {
 type entry struct {
 	Info
 	fileBytes int64
-	rule      int // the version with which its fingerprints were last compared, or unchecked
+	rule      int // the version of the rule when its fingerprints were last compared, or unchecked
 	usedAt    time.Time
 }
 
-// unchecked is the rule of a file that an earlier process has written.
+// unchecked stands for no version of the rule. A file that an earlier process has written begins with it.
 const unchecked = -1
 
 // Cache draws past boards, one at a time and with about half a processor at most. It is safe for concurrent use.
@@ -98,7 +114,7 @@ type Cache struct {
 
 	working      sync.Mutex // held while a board is drawn, or the folder changes; guards pace and caughtUpRule
 	pace         pacer
-	caughtUpRule int // with which fingerprints were last read
+	caughtUpRule int // the version of the rule at the last reading of fingerprints
 
 	openFiles chan struct{} // has an element for each body that is being served
 
@@ -109,14 +125,21 @@ type Cache struct {
 
 // New returns a cache with the files that are in the folder already.
 func New(source Source, folder Folder, epoch func() uint64) *Cache {
-	c := &Cache{source: source, folder: folder, epoch: epoch, bytesMax: bytesMax, filesMax: filesMax, caughtUpRule: unchecked}
-	c.openFiles = make(chan struct{}, openFilesMax)
-	c.entries = listFiles(folder.BoardsDir())
-	return c
+	return &Cache{
+		source:       source,
+		folder:       folder,
+		epoch:        epoch,
+		bytesMax:     bytesMax,
+		filesMax:     filesMax,
+		caughtUpRule: unchecked,
+		openFiles:    make(chan struct{}, openFilesMax),
+		entries:      listFiles(folder.BoardsDir()),
+	}
 }
 
-// Find returns a stored board that is settled, and current for a version of the rule. It does no I/O.
-func (c *Cache) Find(key Key, rule int) (_ Info, ok bool) {
+// Find describes a stored board, and marks it as used. It does no I/O.
+// ok is false unless the board is settled, and current for this version of the rule.
+func (c *Cache) Find(key Key, rule int) (info Info, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e, ok := c.entries[key]
@@ -128,7 +151,8 @@ func (c *Cache) Find(key Key, rule int) (_ Info, ok bool) {
 	return e.Info, e.Settled && e.rule == rule
 }
 
-// Open returns the body of a board that Find has returned. If that fails, call Draw: it replaces a file that is gone or damaged.
+// Open returns the body of a board that Find has returned.
+// If that fails, call Draw: it replaces a file that is gone or damaged.
 func (c *Cache) Open(key Key, info Info) (io.ReadCloser, error) {
 	select {
 	case c.openFiles <- struct{}{}:
@@ -140,7 +164,7 @@ func (c *Cache) Open(key Key, info Info) (io.ReadCloser, error) {
 		<-c.openFiles
 		return nil, err
 	}
-	return &openBody{io.NewSectionReader(file, 0, info.Bytes), file, c.openFiles}, nil
+	return &openBody{Reader: io.NewSectionReader(file, 0, info.Bytes), file: file, openFiles: c.openFiles}, nil
 }
 
 // openBody reads a body from its file. It holds none of it in memory, so slow clients cost little.
@@ -156,7 +180,7 @@ func (b *openBody) Close() error {
 	return b.file.Close()
 }
 
-func (c *Cache) entry(key Key) (_ entry, ok bool) {
+func (c *Cache) entry(key Key) (entry, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e, ok := c.entries[key]
@@ -167,17 +191,19 @@ func (c *Cache) entry(key Key) (_ entry, ok bool) {
 func (c *Cache) remember(key Key, d *drawing, info Info, rule int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.entries[key] = entry{Info: info, fileBytes: fileBytes(d), rule: rule, usedAt: cmp.Or(c.entries[key].usedAt, time.Now())}
+	usedAt := cmp.Or(c.entries[key].usedAt, time.Now())
+	c.entries[key] = entry{Info: info, fileBytes: fileBytes(d), rule: rule, usedAt: usedAt}
 }
 
-// store replaces a board's file. If it cannot write the new one, it still deletes the old one. The caller holds working.
+// store replaces a board's file. If it cannot write the new one, it still deletes the old one.
+// The caller holds working.
 func (c *Cache) store(ctx context.Context, key Key, d *drawing, info Info, rule int) {
 	if c.folder.BoardsDir() == "" || !c.folder.HasSpace(ctx) {
 		c.delete(key)
 		return
 	}
 	if old, ok := c.entry(key); ok {
-		_ = os.Remove(c.path(key, old.Info)) // the worker tries again
+		_ = os.Remove(c.path(key, old.Info)) // if this fails, the worker deletes it later
 	}
 	err := writeFile(c.path(key, info), d)
 	c.mu.Lock()
@@ -200,7 +226,7 @@ func (c *Cache) delete(key Key) {
 	delete(c.entries, key)
 	c.mu.Unlock()
 	if ok {
-		_ = os.Remove(c.path(key, e.Info)) // the worker tries again
+		_ = os.Remove(c.path(key, e.Info)) // if this fails, the worker deletes it later
 	}
 }
 
@@ -216,16 +242,16 @@ func (c *Cache) excess() []Key {
 		return nil
 	}
 	keys := slices.SortedFunc(maps.Keys(c.entries), c.evictionOrder)
-	count := 0
-	for bytes > c.bytesMax || len(keys)-count > c.filesMax {
-		bytes -= c.entries[keys[count]].fileBytes
-		count++
+	evicted := 0
+	for bytes > c.bytesMax || len(keys)-evicted > c.filesMax {
+		bytes -= c.entries[keys[evicted]].fileBytes
+		evicted++
 	}
-	return keys[:count]
+	return keys[:evicted]
 }
 
-// evictionOrder puts the least recently used board first. Because of minuteBonus, a visitor who asks for every second evicts
-// few boards that others need. The caller holds mu.
+// evictionOrder puts the least recently used board first. The caller holds mu.
+// Because of minuteBonus, a visitor who asks for every second evicts few boards that others need.
 func (c *Cache) evictionOrder(a, b Key) int {
 	usedAt := func(key Key) time.Time {
 		if key.AtMs%time.Minute.Milliseconds() == 0 {

@@ -21,8 +21,8 @@ import (
 const (
 	// attemptsMax is how often Draw brings a board up to date, while jobs keep coming. It then returns ErrChanging.
 	attemptsMax = 4
-	// catchUpRestMax is the longest rest after the first reading of fingerprints since a job or a start.
-	// That work is done once, however many visitors there are, and they all wait for it.
+	// catchUpRestMax caps the pacer's rest after the first reading of fingerprints under a new version of the rule.
+	// That reading is slow, but is done only once, and all visitors wait for it.
 	catchUpRestMax = 100 * time.Millisecond
 )
 
@@ -39,13 +39,13 @@ type drawing struct {
 // drawnBlock is a block of a drawing.
 type drawnBlock struct {
 	Fingerprint uint64
-	Halves      [2]part // its upper and its lower chunks; zero unless the request is inParts
+	Halves      [2]part // where its upper and its lower chunks are in the body; only for a board in parts
 }
 
 // request is a key with the settings of its time.
 type request struct {
 	Key
-	view     picture.View // within the board
+	view     picture.View // Key.View, cut to the board of that time
 	settings board.Settings
 	epoch    uint64
 }
@@ -55,11 +55,12 @@ func (r *request) settingsHash() uint64 {
 	return xxhash.Sum64(fmt.Appendln(nil, r.epoch, r.view, r.settings.Bounds(), r.settings.Palette))
 }
 
-// inParts reports whether single blocks of the board can be replaced. The pixels of the other boards are compressed together.
+// inParts reports whether the board is compressed in parts, so that single blocks can be replaced (parts.go).
+// Other boards are compressed as a whole.
 func (r *request) inParts() bool { return r.Format == Packed && r.view.Shrink == 1 }
 
-// Draw returns a board that is current, even if a job comes while it is drawn. It draws only what no stored board has, and stores the result.
-// An error about the view is a problem.
+// Draw returns a board that is current, even if a job comes while it is drawn.
+// It draws only what the stored board lacks, and stores the result. An error about the view is a problem.
 func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
 	c.working.Lock()
 	defer c.working.Unlock()
@@ -70,34 +71,37 @@ func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
 		return Board{}, err
 	}
 	stored := c.load(r)
-	d := stored
 	rule, err := c.source.RuleVersion(ctx)
 	if err != nil {
 		return Board{}, err
 	}
+	current := stored
 	for range attemptsMax {
 		var settled bool
-		if d, settled, err = c.update(ctx, r, d, rule); err != nil {
+		current, settled, err = c.update(ctx, r, current, rule)
+		if err != nil {
 			return Board{}, err
 		}
-		before := rule
-		if rule, err = c.source.RuleVersion(ctx); err != nil {
+		ruleAfter, err := c.source.RuleVersion(ctx)
+		if err != nil {
 			return Board{}, err
 		}
-		if rule != before {
+		if ruleAfter != rule { // a job has come meanwhile
+			rule = ruleAfter
 			continue
 		}
-		info := d.info(r, settled)
-		if d == stored {
-			c.remember(key, d, info, rule)
+		info := current.info(r, settled)
+		if current == stored {
+			c.remember(key, current, info, rule)
 		} else {
-			c.store(ctx, key, d, info, rule)
+			c.store(ctx, key, current, info, rule)
 		}
-		return Board{info, d.body}, nil
+		return Board{Info: info, Body: current.body}, nil
 	}
 	return Board{}, ErrChanging
 }
 
+// resolve completes a key with the settings of its time.
 func (c *Cache) resolve(ctx context.Context, key Key) (*request, error) {
 	settings, err := c.source.SettingsAt(ctx, key.AtMs)
 	if err != nil {
@@ -109,30 +113,36 @@ func (c *Cache) resolve(ctx context.Context, key Key) (*request, error) {
 
 // load returns the stored drawing of a board. Without a usable one, it returns a drawing that has no body.
 func (c *Cache) load(r *request) *drawing {
-	if e, ok := c.entry(r.Key); ok {
-		if d, err := readFile(c.path(r.Key, e.Info)); err == nil && d.settingsHash == r.settingsHash() {
-			return d
-		}
+	e, ok := c.entry(r.Key)
+	if !ok {
+		return &drawing{}
 	}
-	return &drawing{}
+	d, err := readFile(c.path(r.Key, e.Info))
+	if err != nil || d.settingsHash != r.settingsHash() {
+		return &drawing{}
+	}
+	return d
 }
 
 // update returns a current drawing. That is old itself if nothing has changed.
-func (c *Cache) update(ctx context.Context, r *request, old *drawing, rule int) (_ *drawing, settled bool, _ error) {
-	fingerprints, settled, err := c.fingerprints(ctx, r, rule)
-	if err != nil || old.shows(fingerprints) {
+func (c *Cache) update(ctx context.Context, r *request, old *drawing, rule int) (d *drawing, settled bool, err error) {
+	current, settled, err := c.readFingerprints(ctx, r, rule)
+	if err != nil || old.shows(current) {
 		return old, settled, err
 	}
-	var d *drawing
 	if r.inParts() {
-		d, err = c.drawParts(ctx, r, old, fingerprints)
+		d, err = c.drawParts(ctx, r, old, current)
 	} else {
-		d, err = c.drawWhole(ctx, r, slices.Collect(maps.Keys(fingerprints)))
+		d, err = c.drawWhole(ctx, r, slices.Collect(maps.Keys(current)))
 	}
 	return d, settled, err
 }
 
-func (c *Cache) fingerprints(ctx context.Context, r *request, rule int) (_ map[board.BlockID]uint64, settled bool, _ error) {
+// fingerprints holds the fingerprint of each painted block of a board.
+type fingerprints map[board.BlockID]uint64
+
+// readFingerprints returns the current fingerprints of a board. The caller holds working.
+func (c *Cache) readFingerprints(ctx context.Context, r *request, rule int) (_ fingerprints, settled bool, _ error) {
 	if rule != c.caughtUpRule {
 		c.caughtUpRule = rule
 		defer c.pace.limitRest(catchUpRestMax)
@@ -147,13 +157,14 @@ func (d *drawing) info(r *request, settled bool) Info {
 // half returns a half of a block. It is empty if the drawing lacks the block.
 func (d *drawing) half(id board.BlockID, row int) half {
 	p := d.blocks[id].Halves[row]
-	return half{id, row, compressed{p, d.body[p.Offset:][:p.Bytes]}}
+	bytes := d.body[p.Offset : p.Offset+p.Bytes]
+	return half{block: id, row: row, compressed: compressed{part: p, bytes: bytes}}
 }
 
-// shows reports whether a drawing has exactly these blocks.
-func (d *drawing) shows(fingerprints map[board.BlockID]uint64) bool {
+// shows reports whether a drawing has exactly these blocks, with these fingerprints.
+func (d *drawing) shows(wanted fingerprints) bool {
 	same := func(drawn drawnBlock, fingerprint uint64) bool { return drawn.Fingerprint == fingerprint }
-	return d.body != nil && maps.EqualFunc(d.blocks, fingerprints, same)
+	return d.body != nil && maps.EqualFunc(d.blocks, wanted, same)
 }
 
 // drawWhole draws every block of a board.
@@ -170,39 +181,44 @@ func (c *Cache) drawWhole(ctx context.Context, r *request, ids []board.BlockID) 
 	if err != nil {
 		return nil, err
 	}
-	if d.body, err = r.Format.Encode(canvas, &r.settings, r.epoch); err != nil || !r.Format.Gzipped() {
-		return d, err
+	d.body, err = r.Format.Encode(canvas, &r.settings, r.epoch)
+	if err != nil {
+		return nil, err
 	}
-	d.body = joinParts([]*compressed{new(newCompressor().compress(d.body))})
+	if r.Format.Gzipped() {
+		whole := newCompressor().compress(d.body)
+		d.body = joinParts([]*compressed{&whole})
+	}
 	return d, nil
 }
 
 // drawParts draws the blocks that old lacks or shows differently, and copies the others.
-func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, fingerprints map[board.BlockID]uint64) (*drawing, error) {
+func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, wanted fingerprints) (*drawing, error) {
 	var halves []half
 	var changed []board.BlockID
 	d := &drawing{settingsHash: r.settingsHash(), blocks: map[board.BlockID]drawnBlock{}}
-	for id, fingerprint := range fingerprints {
+	for id, fingerprint := range wanted {
 		drawn, ok := old.blocks[id]
 		if !ok || drawn.Fingerprint != fingerprint {
 			changed = append(changed, id)
 			continue
 		}
 		d.blocks[id] = drawn
-		halves = append(halves, old.half(id, 0), old.half(id, 1))
+		halves = append(halves, old.half(id, upperRow), old.half(id, lowerRow))
 	}
 	packer := newPacker(r)
-	err := c.source.BlocksAt(ctx, r.AtMs, changed, func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk) {
+	packBlock := func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk) {
 		d.blocks[id] = drawnBlock{Fingerprint: fingerprint}
-		halves = append(halves, packer.pack(old.half(id, 0), chunks), packer.pack(old.half(id, 1), chunks))
+		halves = append(halves, packer.pack(old.half(id, upperRow), chunks))
+		halves = append(halves, packer.pack(old.half(id, lowerRow), chunks))
 		c.pace.rest()
-	})
-	if err != nil {
+	}
+	if err := c.source.BlocksAt(ctx, r.AtMs, changed, packBlock); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(halves, func(a, b half) int { return cmp.Compare(a.firstChunk(), b.firstChunk()) })
 	d.body = packer.join(halves)
-	for _, h := range halves {
+	for _, h := range halves { // join has given them new offsets
 		drawn := d.blocks[h.block]
 		drawn.Halves[h.row] = h.part
 		d.blocks[h.block] = drawn
@@ -210,7 +226,8 @@ func (c *Cache) drawParts(ctx context.Context, r *request, old *drawing, fingerp
 	return d, nil
 }
 
-// Unpack returns a gzipped body as it was, for a client that does not take gzip. The time counts towards the cache's share of a processor.
+// Unpack decompresses a body, for a client that does not take gzip.
+// The time counts towards the cache's share of a processor.
 func (c *Cache) Unpack(body []byte) ([]byte, error) {
 	c.working.Lock()
 	defer c.working.Unlock()

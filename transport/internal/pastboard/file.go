@@ -38,10 +38,13 @@ func fileName(key Key, hash uint64) string {
 	return fmt.Sprintf(nameFormat, key.AtMs, r.X, r.Y, r.Width, r.Height, key.View.Shrink, hash, key.Format)
 }
 
+// parseName is the inverse of fileName. ok is false for any other name.
 func parseName(name string) (key Key, hash uint64, ok bool) {
 	r := &key.View.Rect
-	_, err := fmt.Sscanf(name, nameFormat, &key.AtMs, &r.X, &r.Y, &r.Width, &r.Height, &key.View.Shrink, &hash, &key.Format)
-	return key, hash, err == nil && (key.Format == Packed || key.Format == PNG) && name == fileName(key, hash)
+	_, err := fmt.Sscanf(name, nameFormat,
+		&key.AtMs, &r.X, &r.Y, &r.Width, &r.Height, &key.View.Shrink, &hash, &key.Format)
+	knownFormat := key.Format == Packed || key.Format == PNG
+	return key, hash, err == nil && knownFormat && name == fileName(key, hash)
 }
 
 func (c *Cache) path(key Key, info Info) string {
@@ -51,22 +54,28 @@ func (c *Cache) path(key Key, info Info) string {
 // listFiles returns an entry for each board in a folder. It reads no file.
 func listFiles(dir string) map[Key]entry {
 	entries := map[Key]entry{}
-	files, _ := os.ReadDir(dir) // the first board makes the folder
+	files, _ := os.ReadDir(dir) // the folder may not exist yet
 	for _, file := range files {
 		key, hash, ok := parseName(file.Name())
 		stat, err := file.Info()
 		if ok && err == nil {
-			entries[key] = entry{Info: Info{Hash: hash}, fileBytes: stat.Size(), rule: unchecked, usedAt: stat.ModTime()}
+			entries[key] = entry{
+				Info:      Info{Hash: hash},
+				fileBytes: stat.Size(),
+				rule:      unchecked,
+				usedAt:    stat.ModTime(),
+			}
 		}
 	}
 	return entries
 }
 
-// checksum is a CRC that begins with a file's name.
+// checksum is a CRC of fileFormat, a file's name, and the bytes that were written to it.
 type checksum uint32
 
 func newChecksum(path string) checksum {
-	return checksum(crc32.ChecksumIEEE(fmt.Appendln(nil, fileFormat, filepath.Base(path))))
+	prefix := fmt.Appendln(nil, fileFormat, filepath.Base(path))
+	return checksum(crc32.ChecksumIEEE(prefix))
 }
 
 // Write implements io.Writer.
@@ -84,7 +93,7 @@ func fileBytes(d *drawing) int64 {
 func writeFile(path string, d *drawing) error {
 	blocks := make([]storedBlock, 0, len(d.blocks))
 	for id, drawn := range d.blocks {
-		blocks = append(blocks, storedBlock{id, drawn})
+		blocks = append(blocks, storedBlock{ID: id, Drawn: drawn})
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -95,8 +104,11 @@ func writeFile(path string, d *drawing) error {
 	}
 	sum := newChecksum(path)
 	write := func(data any) error { return binary.Write(io.MultiWriter(file, &sum), binary.LittleEndian, data) }
-	err = errors.Join(write(d.body), write(blocks), write(footer{d.settingsHash, uint32(len(d.body))}))
-	if err = errors.Join(err, write(sum), file.Close()); err != nil {
+	end := footer{SettingsHash: d.settingsHash, BodyBytes: uint32(len(d.body))}
+	contentErr := errors.Join(write(d.body), write(blocks), write(end))
+	sumErr := write(sum)
+	err = errors.Join(contentErr, sumErr, file.Close())
+	if err != nil {
 		_ = os.Remove(path)
 	}
 	return err
@@ -131,9 +143,12 @@ func readFile(path string) (*drawing, error) {
 // verify compares a file with its checksum.
 func verify(path string, file io.Reader, size int64) error {
 	sum := newChecksum(path)
+	if _, err := io.CopyN(&sum, file, size-crc32.Size); err != nil {
+		return errDamaged
+	}
 	var stored checksum
-	_, err := io.CopyN(&sum, file, size-crc32.Size)
-	if errors.Join(err, binary.Read(file, binary.LittleEndian, &stored)) != nil || stored != sum {
+	err := binary.Read(file, binary.LittleEndian, &stored)
+	if err != nil || stored != sum {
 		return errDamaged
 	}
 	return nil

@@ -45,12 +45,15 @@ func (f Format) Encode(c *picture.Canvas, settings *board.Settings, epoch uint64
 	body := bodyHeader(settings, c.Shrink, epoch)
 	body.Chunks = make([]wire.BodyChunk, 0, len(c.Chunks()))
 	for id, chunk := range c.Chunks() {
-		body.Chunks = append(body.Chunks, wire.BodyChunk{Chunk: id, Sequence: chunk.Sequence, Image: chunk.Tiles.AppendImage(nil, body.ColourWidth)})
+		image := chunk.Tiles.AppendImage(nil, body.ColourWidth)
+		body.Chunks = append(body.Chunks, wire.BodyChunk{Chunk: id, Sequence: chunk.Sequence, Image: image})
 	}
-	return wire.AppendBoard(make([]byte, 0, wire.BoardBytes(len(body.Chunks), body.ColourWidth)), &body), nil
+	buffer := make([]byte, 0, wire.BoardBytes(len(body.Chunks), body.ColourWidth))
+	return wire.AppendBoard(buffer, &body), nil
 }
 
-// bodyHeader returns a scaled-down board without chunks. Its Tick and Incarnation are zero, because no frames follow a past board.
+// bodyHeader returns a scaled-down board without chunks.
+// Its Tick and Incarnation are zero, because no frames follow a past board.
 func bodyHeader(settings *board.Settings, shrink int, epoch uint64) wire.BoardBody {
 	size := picture.View{Rect: settings.Bounds(), Shrink: shrink}.Pixels()
 	return wire.BoardBody{Epoch: epoch, Width: size.Dx(), Height: size.Dy(), ColourWidth: settings.ColourWidth()}

@@ -2,7 +2,7 @@ package pastboard
 
 import "time"
 
-// stretchMax is how long drawing may go on without a rest. A placement that needs the same processor waits no longer than this.
+// stretchMax is how long drawing may go on without a rest. A placement that needs the same processor waits no longer.
 // Encoding a PNG or a scaled-down board cannot be interrupted, so Go's scheduler divides that into slices of 10 ms.
 const stretchMax = 2 * time.Millisecond
 
@@ -10,7 +10,7 @@ const stretchMax = 2 * time.Millisecond
 // so drawing takes less on a node that is short of time.
 type pacer struct {
 	workingSince time.Time
-	restUntil    time.Time // the rest that the last board still owes
+	restUntil    time.Time // the end of the rest after the previous board
 }
 
 // begin waits until the next board may be drawn.
@@ -27,7 +27,7 @@ func (p *pacer) rest() {
 	}
 }
 
-// limitRest limits the rest for the work so far.
+// limitRest counts the work so far as at most limit, so that the rest for it is no longer than that.
 func (p *pacer) limitRest(limit time.Duration) {
 	if earliest := time.Now().Add(-limit); p.workingSince.Before(earliest) {
 		p.workingSince = earliest

@@ -12,14 +12,15 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// A stored board is one gzip stream (RFC 1952) that consists of parts. Each part is compressed by itself and ends on a byte boundary,
-// so it can be replaced without touching the others. A body lists its chunks row by row, so a block needs two parts.
+// A stored board is one gzip stream (RFC 1952) that consists of parts.
+// Each part is compressed by itself and ends on a byte boundary, so it can be replaced without touching the others.
+// A body lists its chunks row by row, and a block has two rows of chunks. So a block needs two parts, its halves.
 
 // part describes a compressed piece of a body.
 type part struct {
 	Offset, Bytes        uint32 // in the gzip stream
-	PlainBytes, PlainCRC uint32
-	PlainHash            uint64
+	PlainBytes, PlainCRC uint32 // of the uncompressed bytes, for the end of the gzip stream
+	PlainHash            uint64 // of the uncompressed bytes, to recognise a part that has not changed
 }
 
 // compressed is a part with its bytes.
@@ -47,20 +48,25 @@ func (c *compressor) compress(plain []byte) compressed {
 	c.writer.Reset(&c.buffer)
 	_, _ = c.writer.Write(plain) // a bytes.Buffer never fails
 	_ = c.writer.Flush()
-	p := part{Bytes: uint32(c.buffer.Len()), PlainBytes: uint32(len(plain)), PlainCRC: crc32.ChecksumIEEE(plain), PlainHash: xxhash.Sum64(plain)}
-	return compressed{p, bytes.Clone(c.buffer.Bytes())}
+	p := part{
+		Bytes:      uint32(c.buffer.Len()),
+		PlainBytes: uint32(len(plain)),
+		PlainCRC:   crc32.ChecksumIEEE(plain),
+		PlainHash:  xxhash.Sum64(plain),
+	}
+	return compressed{part: p, bytes: bytes.Clone(c.buffer.Bytes())}
 }
 
 // The bytes around the parts of a gzip stream.
 var (
 	gzipHeader = []byte{0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff} // deflate, without a name, a time or an operating system
-	lastBlock  = []byte{1, 0, 0, 0xff, 0xff}                   // an empty, uncompressed block that ends the deflate stream
+	deflateEnd = []byte{1, 0, 0, 0xff, 0xff}                   // an empty block that ends the deflate stream
 )
 
 // joinParts returns the gzip stream of some parts, and sets their offsets.
 func joinParts(parts []*compressed) []byte {
 	const trailerBytes = 8
-	size := len(gzipHeader) + len(lastBlock) + trailerBytes
+	size := len(gzipHeader) + len(deflateEnd) + trailerBytes
 	for _, p := range parts {
 		size += len(p.bytes)
 	}
@@ -72,14 +78,15 @@ func joinParts(parts []*compressed) []byte {
 		crc = joinCRCs(crc, p.PlainCRC, p.PlainBytes)
 		plainBytes += p.PlainBytes
 	}
-	stream = append(stream, lastBlock...)
+	stream = append(stream, deflateEnd...)
 	stream = binary.LittleEndian.AppendUint32(stream, crc)
 	return binary.LittleEndian.AppendUint32(stream, plainBytes)
 }
 
 var zeros [1 << 13]byte
 
-// joinCRCs returns the checksum of two texts in a row, from the checksum of each. A CRC is linear, so zeros can stand in for the second text.
+// joinCRCs returns the checksum of two texts in a row, from the checksum of each.
+// A CRC is linear, so zeros can stand in for the second text.
 func joinCRCs(first, second, secondBytes uint32) uint32 {
 	var ofZeros uint32
 	for secondBytes > 0 {
@@ -91,14 +98,21 @@ func joinCRCs(first, second, secondBytes uint32) uint32 {
 	return first ^ ofZeros ^ second
 }
 
-// half is the part with a block's upper chunks (row 0) or its lower ones (row 1).
+// The rows of chunks in a block.
+const (
+	upperRow     = 0
+	lowerRow     = 1
+	chunksPerRow = 2
+)
+
+// half is the part with one row of a block's chunks.
 type half struct {
 	block board.BlockID
 	row   int
 	compressed
 }
 
-func (h *half) firstChunk() board.ChunkID { return h.block.Chunk(2 * h.row) }
+func (h *half) firstChunk() board.ChunkID { return h.block.Chunk(chunksPerRow * h.row) }
 
 // packer makes the parts of a packed board that is not scaled down.
 type packer struct {
@@ -112,30 +126,35 @@ func newPacker(r *request) *packer {
 	return &packer{compressor: newCompressor(), area: r.view.Rect, header: bodyHeader(&r.settings, 1, r.epoch)}
 }
 
-// pack compresses one row of a block's chunks, which are in order. It returns old if that has the same picture.
+// pack returns the half that replaces old, from the chunks of its block, which are in order.
+// It returns old itself if the picture is the same.
 func (p *packer) pack(old half, chunks []board.PastChunk) half {
 	p.plain = p.plain[:0]
 	for _, c := range chunks {
-		if c.Chunk.IndexInBlock()/2 == old.row && c.Chunk.Rect().Overlaps(p.area) {
+		inRow := c.Chunk.IndexInBlock()/chunksPerRow == old.row
+		if inRow && c.Chunk.Rect().Overlaps(p.area) {
 			p.image = c.Tiles.AppendImage(p.image[:0], p.header.ColourWidth)
-			p.plain = wire.AppendBoardChunk(p.plain, wire.BodyChunk{Chunk: c.Chunk, Sequence: c.Sequence, Image: p.image})
+			chunk := wire.BodyChunk{Chunk: c.Chunk, Sequence: c.Sequence, Image: p.image}
+			p.plain = wire.AppendBoardChunk(p.plain, chunk)
 		}
 	}
 	if xxhash.Sum64(p.plain) == old.PlainHash {
 		return old
 	}
-	return half{old.block, old.row, p.compress(p.plain)}
+	return half{block: old.block, row: old.row, compressed: p.compress(p.plain)}
 }
 
 // join returns the gzipped body with these halves, which are in order. It sets their offsets.
 func (p *packer) join(halves []half) []byte {
-	parts := make([]*compressed, 1, 1+len(halves))
-	chunkBytes := wire.BoardBytes(1, p.header.ColourWidth) - wire.BoardBytes(0, p.header.ColourWidth)
-	chunks := 0
+	bytesPerChunk := wire.BoardBytes(1, p.header.ColourWidth) - wire.BoardBytes(0, p.header.ColourWidth)
+	chunkCount := 0
+	for _, h := range halves {
+		chunkCount += int(h.PlainBytes) / bytesPerChunk
+	}
+	header := p.compress(wire.AppendBoardHeader(nil, &p.header, chunkCount))
+	parts := []*compressed{&header}
 	for i := range halves {
 		parts = append(parts, &halves[i].compressed)
-		chunks += int(halves[i].PlainBytes) / chunkBytes
 	}
-	parts[0] = new(p.compress(wire.AppendBoardHeader(nil, &p.header, chunks)))
 	return joinParts(parts)
 }

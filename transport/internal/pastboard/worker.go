@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// sweepEvery is the time between two searches for files that still show what a job has hidden. Such a file is never served.
+	// sweepEvery is the time between two searches for files that still show what a job has hidden.
+	// Such a file is never served.
 	sweepEvery = time.Minute
 	// sweepPause is the wait after each board that the worker has drawn. Visitors then rarely wait behind it.
 	sweepPause = 100 * time.Millisecond
@@ -22,19 +23,25 @@ const (
 	popularFor = 10 * time.Minute
 )
 
-// Worker returns the work of updating or deleting the boards that jobs have changed. It also reports that the disk refuses files.
+// Worker returns the work of updating or deleting the boards that jobs have changed.
 // While busy reports true, it deletes outdated boards instead of drawing them.
+// It also fails after a file could not be written, so that the operator gets a warning.
 func (c *Cache) Worker(busy func() bool) worker.Worker {
 	return worker.Worker{
-		Name: "past-boards", Outage: "past boards are not stored or not updated, so they load slowly",
-		Delay: sweepEvery, Every: sweepEvery, Round: func(ctx context.Context) error { return c.sweep(ctx, busy) },
+		Name:   "past-boards",
+		Outage: "past boards are not stored or not updated, so they load slowly",
+		Delay:  sweepEvery,
+		Every:  sweepEvery,
+		Round:  func(ctx context.Context) error { return c.sweep(ctx, busy) },
 	}
 }
 
+// sweep is one round of the worker.
 func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	c.deleteUnwanted(ctx)
 	c.mu.Lock()
-	entries, writeError := maps.Clone(c.entries), c.writeError
+	entries := maps.Clone(c.entries)
+	writeError := c.writeError
 	c.writeError = nil
 	c.mu.Unlock()
 	for key := range entries {
@@ -45,7 +52,7 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	return writeError
 }
 
-// deleteUnwanted deletes the files without an entry. It deletes others too while placements need the space.
+// deleteUnwanted deletes the files without an entry. It deletes the others too while disk space is short.
 func (c *Cache) deleteUnwanted(ctx context.Context) {
 	c.working.Lock()
 	defer c.working.Unlock()
@@ -53,7 +60,8 @@ func (c *Cache) deleteUnwanted(ctx context.Context) {
 	files, _ := os.ReadDir(dir)
 	for _, file := range files {
 		key, hash, _ := parseName(file.Name())
-		if e, ok := c.entry(key); !ok || e.Hash != hash {
+		e, ok := c.entry(key)
+		if !ok || e.Hash != hash {
 			_ = os.RemoveAll(filepath.Join(dir, file.Name())) // the next round tries again
 		} else if !c.folder.HasSpace(ctx) {
 			c.delete(key)
@@ -66,11 +74,15 @@ func (c *Cache) refresh(ctx context.Context, key Key, busy bool) error {
 	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
 	rule, err := c.source.RuleVersion(ctx)
-	e, ok := c.entry(key)
-	if err != nil || !ok || e.rule == rule {
+	if err != nil {
 		return err
 	}
-	if popular := time.Since(e.usedAt) <= popularFor; popular && !busy {
+	e, ok := c.entry(key)
+	if !ok || e.rule == rule {
+		return nil
+	}
+	popular := time.Since(e.usedAt) <= popularFor
+	if popular && !busy {
 		if _, err := c.Draw(ctx, key); err == nil {
 			worker.Sleep(ctx, sweepPause)
 			return nil
@@ -79,7 +91,8 @@ func (c *Cache) refresh(ctx context.Context, key Key, busy bool) error {
 	return c.keepOrDelete(ctx, key, rule)
 }
 
-// keepOrDelete compares a stored board with the present fingerprints, and deletes it if they differ. rule must have been read before the call.
+// keepOrDelete compares a stored board with the current fingerprints, and deletes it if they differ.
+// rule must have been read before the call.
 func (c *Cache) keepOrDelete(ctx context.Context, key Key, rule int) error {
 	c.working.Lock()
 	defer c.working.Unlock()
@@ -90,12 +103,13 @@ func (c *Cache) keepOrDelete(ctx context.Context, key Key, rule int) error {
 		c.delete(key) // its view may not fit this board, and it would fail in every round
 		return nil
 	}
-	fingerprints, settled, err := c.fingerprints(ctx, r, rule)
+	current, settled, err := c.readFingerprints(ctx, r, rule)
 	if err != nil {
 		return err
 	}
-	if d := c.load(r); d.shows(fingerprints) {
-		c.remember(key, d, d.info(r, settled), rule)
+	stored := c.load(r)
+	if stored.shows(current) {
+		c.remember(key, stored, stored.info(r, settled), rule)
 	} else {
 		c.delete(key)
 	}

@@ -6,7 +6,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// Canvas collects a view of the board, one chunk at a time. It keeps only the scaled-down result, so its memory follows the view's pixels.
+// Canvas collects a view of the board, one chunk at a time. It keeps only the scaled-down result.
+// That is stored like a smaller board, whose tiles are the pixels.
 type Canvas struct {
 	View
 	chunks map[board.ChunkID]*board.PastChunk // of the scaled-down board
@@ -27,14 +28,16 @@ func (c *Canvas) Add(chunk board.PastChunk) {
 		c.chunks[chunk.Chunk] = &chunk
 		return
 	}
-	n, origin := c.Shrink, chunk.Chunk.Origin()
-	target := c.chunkAt(board.Point{X: origin.X / n, Y: origin.Y / n})
+	shrink := c.Shrink
+	origin := chunk.Chunk.Origin()
+	target := c.chunkAt(board.Point{X: origin.X / shrink, Y: origin.Y / shrink})
 	target.Sequence += chunk.Sequence
-	pixels := View{shown, n}.Pixels()
+	pixels := View{Rect: shown, Shrink: shrink}.Pixels()
 	for y := pixels.Min.Y; y < pixels.Max.Y; y++ {
 		for x := pixels.Min.X; x < pixels.Max.X; x++ {
-			square := board.Rect{X: x * n, Y: y * n, Width: n, Height: n}.Intersect(shown)
-			target.Tiles[board.Point{X: x, Y: y}.Tile()] = mostCommonColour(chunk.Tiles, square)
+			square := board.Rect{X: x * shrink, Y: y * shrink, Width: shrink, Height: shrink}
+			pixel := board.Point{X: x, Y: y}
+			target.Tiles[pixel.Tile()] = mostCommonColour(chunk.Tiles, square.Intersect(shown))
 		}
 	}
 }
@@ -45,9 +48,10 @@ func mostCommonColour(tiles *board.Tiles, part board.Rect) board.Colour {
 	best := tiles[first]
 	var counts [board.PaletteMax]uint8
 	for row := range part.Height {
-		for _, c := range tiles[first+row*board.ChunkSize:][:part.Width] {
+		start := first + row*board.ChunkSize
+		for _, c := range tiles[start : start+part.Width] {
 			counts[c]++
-			if counts[c] > counts[best] || counts[c] == counts[best] && c < best {
+			if counts[c] > counts[best] || (counts[c] == counts[best] && c < best) {
 				best = c
 			}
 		}
@@ -63,6 +67,7 @@ func (c *Canvas) Set(tile board.Point, colour board.Colour) {
 	}
 }
 
+// chunkAt returns the chunk of the scaled-down board that holds a pixel. It adds the chunk if needed.
 func (c *Canvas) chunkAt(pixel board.Point) *board.PastChunk {
 	id := pixel.Chunk()
 	if c.chunks[id] == nil {
@@ -71,7 +76,8 @@ func (c *Canvas) chunkAt(pixel board.Point) *board.PastChunk {
 	return c.chunks[id]
 }
 
-// Chunks returns the painted chunks of the scaled-down board. The sequence of each is the sum of those that it was drawn from.
+// Chunks returns the painted chunks of the scaled-down board.
+// The sequence number of each is the sum of those of the chunks that it was drawn from.
 func (c *Canvas) Chunks() map[board.ChunkID]*board.PastChunk { return c.chunks }
 
 // PNG encodes the view. A colour beyond the palette is drawn as the first.
@@ -82,7 +88,8 @@ func (c *Canvas) PNG(entries []board.PaletteEntry) ([]byte, error) {
 		part := image.Rect(origin.X, origin.Y, origin.X+board.ChunkSize, origin.Y+board.ChunkSize).Intersect(img.Rect)
 		for y := part.Min.Y; y < part.Max.Y; y++ {
 			row := img.Pix[img.PixOffset(part.Min.X, y):]
-			for x, colour := range chunk.Tiles[board.Point{X: part.Min.X, Y: y}.Tile():][:part.Dx()] {
+			start := board.Point{X: part.Min.X, Y: y}.Tile()
+			for x, colour := range chunk.Tiles[start : start+part.Dx()] {
 				if int(colour) < len(entries) {
 					row[x] = uint8(colour)
 				}

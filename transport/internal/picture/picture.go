@@ -1,4 +1,9 @@
-// Package picture draws tiles as images.
+// Package picture draws the board as an image, and reads which part of it a request asks for.
+// It draws chunk by chunk, so its memory depends on the picture's size and not on the board's.
+//
+// A view is an area of the board with a shrink: the side of a pixel in tiles.
+//
+// Begin with View, then read Canvas.
 package picture
 
 import (
@@ -19,8 +24,8 @@ func Palette(entries []board.PaletteEntry) color.Palette {
 	return palette
 }
 
-// PNG draws colours row by row, one pixel per tile. It returns nil for an empty rectangle. A colour beyond the palette is drawn
-// as the first.
+// PNG encodes colours, which are listed row by row, as a picture of the size of r. It returns nil if there are none.
+// A colour beyond the palette is drawn as the first.
 func PNG(r board.Rect, colours []board.Colour, entries []board.PaletteEntry) ([]byte, error) {
 	if len(colours) == 0 {
 		return nil, nil

@@ -15,10 +15,15 @@ import (
 // PixelsMax bounds a picture of the board. A larger area is scaled down, or refused if the request sets its shrink.
 const PixelsMax = board.WholeBoardTilesMax
 
-// RectStep is the grid of a public request's rectangle, in tiles. It keeps the number of different requests low, so that caches can serve them.
+// OverviewPixelsMax bounds the overview: the small picture of the whole board.
+const OverviewPixelsMax = 1_600_000
+
+// RectStep is the grid of a public request's rectangle, in tiles.
+// It keeps the number of different requests low, so that caches can serve them.
 const RectStep = 500
 
-// shrinks are the values of View.Shrink. Each divides a chunk's side, and the last one fits the largest board into 1000x1000 pixels.
+// shrinks are the values of View.Shrink. Each divides a chunk's side.
+// The last one fits the largest board into 1000x1000 pixels.
 var shrinks = []int{1, 2, 5, 10}
 
 // View selects an area of the board and its scale. The query parameters rect and shrink set it.
@@ -28,11 +33,13 @@ type View struct {
 }
 
 // ParseView reads the parameters rect and shrink. An empty text stands for an absent parameter. The error is a problem.
-func ParseView(rect, shrink string) (v View, _ error) {
+func ParseView(rect, shrink string) (View, error) {
+	var v View
 	if rect != "" {
 		r, ok := ParseRect(rect)
 		if !ok {
-			return v, problem.New(problem.BadRequest, fmt.Sprintf("send rect as X,Y,WIDTH,HEIGHT, not empty and within %d tiles of the top left corner", board.SideMax))
+			const format = "send rect as X,Y,WIDTH,HEIGHT, not empty and within %d tiles of the top left corner"
+			return v, problem.New(problem.BadRequest, fmt.Sprintf(format, board.SideMax))
 		}
 		v.Rect = r
 	}
@@ -49,16 +56,21 @@ func ParseView(rect, shrink string) (v View, _ error) {
 // ParsePublicView is like ParseView, but accepts only a rectangle on the grid of RectStep, in its canonical form.
 func ParsePublicView(rect, shrink string) (View, error) {
 	v, err := ParseView(rect, shrink)
+	if err != nil || rect == "" {
+		return v, err
+	}
 	r := v.Rect
 	onGrid := r.X%RectStep == 0 && r.Y%RectStep == 0 && r.Width%RectStep == 0 && r.Height%RectStep == 0
-	if err == nil && rect != "" && (!onGrid || rect != fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height)) {
-		err = problem.New(problem.BadRequest, fmt.Sprintf("send rect as X,Y,WIDTH,HEIGHT in multiples of %d, such as 0,500,1000,1000", RectStep))
+	canonical := fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height)
+	if !onGrid || rect != canonical {
+		const format = "send rect as X,Y,WIDTH,HEIGHT in multiples of %d, such as 0,500,1000,1000"
+		return v, problem.New(problem.BadRequest, fmt.Sprintf(format, RectStep))
 	}
-	return v, err
+	return v, nil
 }
 
 // ParseRect reads "X,Y,WIDTH,HEIGHT". It refuses a rectangle that no board can contain.
-func ParseRect(text string) (_ board.Rect, ok bool) {
+func ParseRect(text string) (rect board.Rect, ok bool) {
 	parts := strings.Split(text, ",")
 	var n [4]int
 	if len(parts) != len(n) {
@@ -71,23 +83,29 @@ func ParseRect(text string) (_ board.Rect, ok bool) {
 		}
 		n[i] = v
 	}
-	r := board.Rect{X: n[0], Y: n[1], Width: n[2], Height: n[3]}
-	return r, r.Valid()
+	rect = board.Rect{X: n[0], Y: n[1], Width: n[2], Height: n[3]}
+	return rect, rect.Valid()
 }
 
-// Within cuts the view to the bounds. Unless its shrink is set, it chooses the smallest one that PixelsMax allows. The error is a problem.
+// Within cuts the view to the bounds. Unless its shrink is set, it chooses the smallest one that PixelsMax allows.
+// The error is a problem.
 func (v View) Within(bounds board.Rect) (View, error) {
-	if v.Rect = cmp.Or(v.Rect, bounds).Intersect(bounds); !v.Rect.Valid() {
+	asked := cmp.Or(v.Rect, bounds)
+	v.Rect = asked.Intersect(bounds)
+	if !v.Rect.Valid() {
 		return v, problem.Refusal(board.CodeBounds, 0)
 	}
 	needed := ShrinkFor(v.Rect, PixelsMax)
-	if v.Shrink = cmp.Or(v.Shrink, needed); v.Shrink < needed {
-		return v, problem.New(problem.BoardLarge, fmt.Sprintf("this area has too many tiles. Ask for a smaller rect, or for shrink=%d", needed))
+	v.Shrink = cmp.Or(v.Shrink, needed)
+	if v.Shrink < needed {
+		detail := fmt.Sprintf("this area has too many tiles. Ask for a smaller rect, or for shrink=%d", needed)
+		return v, problem.New(problem.BoardLarge, detail)
 	}
 	return v, nil
 }
 
-// ShrinkFor returns the smallest shrink at which an area has at most the given number of pixels, or else the largest shrink.
+// ShrinkFor returns the smallest shrink at which an area has at most the given number of pixels.
+// If there is none, it returns the largest shrink.
 func ShrinkFor(area board.Rect, pixels int) int {
 	for _, shrink := range shrinks {
 		if area.Width*area.Height <= pixels*shrink*shrink {
@@ -99,14 +117,13 @@ func ShrinkFor(area board.Rect, pixels int) int {
 
 // Pixels returns the pixels of the scaled-down board that the view touches.
 func (v View) Pixels() image.Rectangle {
-	r, n := v.Rect, v.Shrink
-	return image.Rect(r.X/n, r.Y/n, (r.X+r.Width+n-1)/n, (r.Y+r.Height+n-1)/n)
+	roundDown := func(tiles int) int { return tiles / v.Shrink }
+	roundUp := func(tiles int) int { return (tiles + v.Shrink - 1) / v.Shrink }
+	r := v.Rect
+	return image.Rect(roundDown(r.X), roundDown(r.Y), roundUp(r.X+r.Width), roundUp(r.Y+r.Height))
 }
 
 // WholeBoard returns the most detailed view of the whole board that has at most the given number of pixels.
 func WholeBoard(settings *board.Settings, pixelsMax int) View {
 	return View{Rect: settings.Bounds(), Shrink: ShrinkFor(settings.Bounds(), pixelsMax)}
 }
-
-// OverviewPixelsMax bounds the overview: the small picture of the whole board.
-const OverviewPixelsMax = 1_600_000
