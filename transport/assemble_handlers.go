@@ -6,6 +6,7 @@ import (
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/attachment"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/directory"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/histories"
@@ -82,7 +83,9 @@ func (s *Server) assemblePages() (err error) {
 	})
 	s.page, err = page.New(page.Deps{
 		Web:           cfg.Web,
-		Auth:          s.auth,
+		Anonymous:     s.auth.Anonymous,
+		Cookies:       s.auth.Cookies,
+		Captcha:       s.auth.Captcha,
 		Attachments:   &attachment.Store{Blobs: deps.Admin},
 		FileRequests:  s.metrics.fileRequests,
 		Settings:      deps.Board.Settings,
@@ -92,7 +95,7 @@ func (s *Server) assemblePages() (err error) {
 		BasePath:      cfg.BasePath,
 		EmbedOrigins:  cfg.EmbedOrigins,
 		CaptchaOrigin: cfg.Captcha.Origin,
-		JWTCookie:     cfg.JWTCookie,
+		SignInInFront: cfg.Auth == auth.Proxy || cfg.JWTCookie != "",
 		Timeout:       cfg.QueryTimeout,
 	})
 	if err != nil {
@@ -149,9 +152,13 @@ func (s *Server) assemblePlaying() {
 	s.placing = placing.New(placing.Deps{
 		Placer:            deps.Placer,
 		Sessions:          s.sessions,
-		Auth:              s.auth,
+		Identifier:        s.auth.Identifier,
+		Issuer:            s.auth.Issuer,
+		Newcomers:         s.auth.Newcomers,
+		Networks:          s.auth.Origins,
 		RefusesPlacements: s.health.refusesPlacements,
 		AllowedOrigins:    cfg.AllowedOrigins,
+		AuthMode:          cfg.Auth,
 		AuthRecheck:       cfg.AuthRecheck,
 		Timeout:           cfg.PlaceTimeout,
 	})

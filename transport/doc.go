@@ -26,5 +26,7 @@
 //   - auth: who a request comes from
 //   - ws: websocket sessions
 //
+// Beside the server, package domain gets certificates, and package webhook notifies other services.
+//
 // Begin with the table in routes.go, then read Server.ServeHTTP in middleware.go. assemble.go connects the parts.
 package transport

@@ -71,7 +71,7 @@ func (s *Server) publicRoutes() []route.Route {
 		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.rankings.GetOwnRanks},
 		{Method: "GET", Path: "/api/v1/directory", Role: route.Anyone, Handle: s.directory.GetDirectory},
 
-		// The page. Its other files are no routes: see Server.dispatch.
+		// The page. Its other files are not routes: see Server.dispatch.
 		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.page.GetIndex},
 		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.page.GetAttachment},
 		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.page.GetManifest},
@@ -156,12 +156,12 @@ func (s *Server) newPublicMux() *route.Mux {
 	players := route.Mount{Identify: s.access.identify, Refuse: s.refuseCaller}
 	mux.Add(players, s.publicRoutes()...)
 	mux.Add(players, s.healthRoutes()...)
-	mux.Add(players, s.live.Routes()...)
-	mux.Add(players, s.auth.Routes()...)
-	mux.Add(players, s.adminAPI.PlayerRoutes()...)
+	mux.Add(players, s.live.Routes()...)           // the live feed
+	mux.Add(players, s.auth.Routes()...)           // the other ways to sign in, and the own account
+	mux.Add(players, s.adminAPI.PlayerRoutes()...) // reports by players
 	mux.Add(players, s.groupsAPI.Routes()...)
 	mux.Add(players, s.routes2017()...)
-	s.adminAPI.AddDesk(mux, s.staffRoutes()...)
+	s.adminAPI.AddDesk(mux, s.staffRoutes()...) // the routes of hosts and moderators
 	if s.cfg.PublicMetrics {
 		mux.Add(players, s.metricsRoute(route.Anyone))
 	}

@@ -17,13 +17,16 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 )
 
 // Deps are the dependencies of an API.
 type Deps struct {
 	Web          fs.FS // index.html and its assets. Without it, the index is a short plain text
-	Auth         *auth.Authenticator
+	Anonymous    *auth.AnonymousSignIn
+	Cookies      *auth.Cookies
+	Captcha      *captcha.Gate
 	Attachments  *attachment.Store
 	FileRequests prometheus.Counter // counts the requests that GetFile answers
 
@@ -38,7 +41,7 @@ type Deps struct {
 	BasePath      string        // the prefix of all public paths, such as "/board"; may be empty
 	EmbedOrigins  []string      // the sites that may show the page in a frame
 	CaptchaOrigin string        // where the captcha's script and frame come from
-	JWTCookie     string        // the cookie in which an identity provider keeps its token; may be empty
+	SignInInFront bool          // a proxy or an identity provider signs people in when they ask for the index
 	Timeout       time.Duration // how long a request waits for its answer
 }
 

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/respond"
 )
@@ -45,8 +44,8 @@ func (a *API) GetIndex(w http.ResponseWriter, r *http.Request) error {
 	}
 	poll := a.deps.Poll()
 	if !poll {
-		a.deps.Auth.Anonymous.Welcome(w, r)
-		a.deps.Auth.Cookies.SetHint(w, r)
+		a.deps.Anonymous.Welcome(w, r)
+		a.deps.Cookies.SetHint(w, r)
 	}
 	cacheControl := respond.CacheRevalidate
 	if poll && a.mayShareIndex(r) {
@@ -57,11 +56,10 @@ func (a *API) GetIndex(w http.ResponseWriter, r *http.Request) error {
 }
 
 // mayShareIndex reports whether a cache may give the index for r to others.
-// It may not if something in front of the node signs people in when they ask for the index, because a cached copy
-// would skip that step. The index itself depends only on the scheme, the host and the query.
+// It may not if something in front of the node signs people in, because a cached copy would skip that step.
+// The index itself depends only on the scheme, the host and the query.
 func (a *API) mayShareIndex(r *http.Request) bool {
-	signInInFront := a.deps.Auth.Mode() == auth.Proxy || a.deps.JWTCookie != ""
-	return !signInInFront && r.Header.Get("Authorization") == ""
+	return !a.deps.SignInInFront && r.Header.Get("Authorization") == ""
 }
 
 // indexFor returns the index with the event's title and icon, and with the preview of the link that r follows.

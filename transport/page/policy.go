@@ -60,4 +60,4 @@ func (a *API) policyFor(r *http.Request) string {
 	return policy
 }
 
-func (a *API) captchaIsOn() bool { return a.deps.Auth.Captcha.Widget() != nil }
+func (a *API) captchaIsOn() bool { return a.deps.Captcha.Widget() != nil }

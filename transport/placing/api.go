@@ -27,11 +27,17 @@ type Placer interface {
 type Deps struct {
 	Placer   Placer
 	Sessions *ws.Server
-	Auth     *auth.Authenticator
+
+	Identifier *auth.Identifier
+	Issuer     *auth.Issuer
+	Newcomers  *auth.Newcomers
+	Networks   *auth.Origins // records the networks that players come from
+
 	// RefusesPlacements reports whether the node is stopping, and no other node can take placements.
 	RefusesPlacements func() bool
 
-	AllowedOrigins origin.List   // other sites whose pages may open a session
+	AllowedOrigins origin.List // other sites whose pages may open a session
+	AuthMode       auth.Mode
 	AuthRecheck    time.Duration // the longest session if a proxy signs people in
 	Timeout        time.Duration // of a placement by POST. The answer is then "unknown"
 }

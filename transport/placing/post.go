@@ -67,11 +67,11 @@ func (a *API) PostPlacement(w http.ResponseWriter, r *http.Request) error {
 	if a.deps.RefusesPlacements() {
 		return problem.Refusal(board.CodeDraining, 0)
 	}
-	if waitMs := a.deps.Auth.Newcomers.WaitMs(who, time.Now()); waitMs > 0 {
+	if waitMs := a.deps.Newcomers.WaitMs(who, time.Now()); waitMs > 0 {
 		return problem.Refusal(board.CodeCooldown, waitMs)
 	}
-	network := a.deps.Auth.Origins.Of(r)
-	onTurn := a.deps.Auth.Origins.RecordPlacement(who, network)
+	network := a.deps.Networks.Of(r)
+	onTurn := a.deps.Networks.RecordPlacement(who, network)
 
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()

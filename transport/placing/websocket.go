@@ -15,12 +15,12 @@ func (a *API) GetWebsocket(w http.ResponseWriter, r *http.Request) error {
 	if err := a.deps.Sessions.CheckUpgrade(r); err != nil {
 		return err
 	}
-	who, err := a.deps.Auth.Identifier.Identify(r)
+	who, err := a.deps.Identifier.Identify(r)
 	if err == nil {
 		err = a.openSession(w, r, who)
 	}
 	if err != nil {
-		a.deps.Auth.Issuer.DropBadCookie(w, r, who, err)
+		a.deps.Issuer.DropBadCookie(w, r, who, err)
 	}
 	return err
 }
@@ -29,7 +29,7 @@ func (a *API) openSession(w http.ResponseWriter, r *http.Request, who auth.Ident
 	if err := a.checkOrigin(r, who); err != nil {
 		return err
 	}
-	network := a.deps.Auth.Origins.Of(r)
+	network := a.deps.Networks.Of(r)
 	return a.deps.Sessions.Serve(w, r, a.sessionUser(who, network))
 }
 
@@ -41,13 +41,13 @@ func (a *API) sessionUser(who auth.Identity, network networks.Origin) ws.User {
 	user := ws.User{
 		ID:        who.User,
 		Name:      who.Name,
-		SignedOut: func(now time.Time) bool { return a.deps.Auth.Identifier.SignedOut(who, now) },
-		Placing:   func() ws.OnTurn { return a.deps.Auth.Origins.RecordPlacement(who, network) },
+		SignedOut: func(now time.Time) bool { return a.deps.Identifier.SignedOut(who, now) },
+		Placing:   func() ws.OnTurn { return a.deps.Networks.RecordPlacement(who, network) },
 	}
-	if a.deps.Auth.Newcomers.WaitMs(who, time.Now()) > 0 {
-		user.WaitMs = func(now time.Time) int64 { return a.deps.Auth.Newcomers.WaitMs(who, now) }
+	if a.deps.Newcomers.WaitMs(who, time.Now()) > 0 {
+		user.WaitMs = func(now time.Time) int64 { return a.deps.Newcomers.WaitMs(who, now) }
 	}
-	if a.deps.Auth.Mode() == auth.Proxy {
+	if a.deps.AuthMode == auth.Proxy {
 		user.MaxAge = a.deps.AuthRecheck
 	}
 	return user
