@@ -15,7 +15,7 @@ const ClockMarginMs = 60_000
 
 // Affected is the part of the past in which a job can change what is public.
 type Affected struct {
-	// A clear, a stamp and a rollback of everybody's placements affect an area from some time on.
+	// A clear, a stamp or a rollback of everybody's placements affects an area from some time on.
 	Area   board.Rect
 	FromMs int64
 
@@ -29,7 +29,7 @@ type AffectedPlacement struct {
 	AtMs int64
 }
 
-// Includes reports whether a part of a block is affected.
+// Includes reports whether any part of a block is affected.
 func (a *Affected) Includes(block board.BlockID) bool {
 	return a.Area.Overlaps(block.Rect()) || len(a.Placements[block]) > 0
 }

@@ -51,7 +51,7 @@ func (c *chain) readPage(
 	var (
 		page   []board.Placement
 		commit store.BlockCommit
-		loaded board.CommitRef // which one commit is
+		loaded board.CommitRef // identifies commit, so that it is not read twice
 	)
 	for len(page) < limit && !cursor.End() {
 		// The first cursor comes from the caller, and may be wrong. The others come from the journal.
@@ -156,6 +156,7 @@ func PlacedSince(ctx context.Context, st Reader, user board.UserID, sinceMs int6
 			yield(nil, fmt.Errorf("user %q: %w", user, err))
 			return
 		}
+		// A row gets its sequence number once the placement is on the board.
 		stillInOutbox := row.Turn > 0 && row.Sequence == 0
 		if stillInOutbox {
 			newest := &board.Placement{Chunk: row.At.Chunk(), Tile: uint16(row.At.Tile()), User: user, AtMs: row.AtMs}

@@ -16,16 +16,17 @@ import (
 // Changed says how new jobs change the public past.
 type Changed struct {
 	Placements int                 // how many placements of users they hide, or make public again
-	Events     []board.EventEffect // the finished events whose pages change, oldest first
+	Events     []board.EventEffect // the finished events whose public past changes, oldest first
 }
 
-// CountChanged returns how new jobs change the public past. after is before plus the new jobs.
+// CountChanged returns how new jobs change the public past.
+// The list after has the jobs of before, and then the new ones.
 //
 // Cost: for a rollback of some users, it reads each of their placements since the job's SinceMs.
 // For a rollback of everybody's placements, it reads the journals of the job's rectangle and period.
 func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Changed, error) {
 	change := newRuleChange(before, after)
-	events := change.old.FinishedEvents()
+	events := change.before.FinishedEvents()
 	counts, err := change.countByEvent(ctx, st, events)
 
 	var changed Changed
@@ -43,13 +44,13 @@ func CountChanged(ctx context.Context, st Reader, before, after []store.Job) (Ch
 
 // ruleChange has the rules before and after some new jobs, and the rollbacks that those jobs start or undo.
 type ruleChange struct {
-	old, next      *Rule
+	before, after  *Rule
 	rollbacksOfAll []*store.Job           // those that select everybody's placements
-	userSinceMs    map[board.UserID]int64 // for each user whom the others name: the earliest time that they select
+	userSinceMs    map[board.UserID]int64 // for the rollbacks that name users: each user's earliest SinceMs
 }
 
 func newRuleChange(before, after []store.Job) *ruleChange {
-	c := &ruleChange{old: NewRule(before), next: NewRule(after), userSinceMs: map[board.UserID]int64{}}
+	c := &ruleChange{before: NewRule(before), after: NewRule(after), userSinceMs: map[board.UserID]int64{}}
 	for i := len(before); i < len(after); i++ {
 		job := OriginalJob(after, after[i].Number)
 		if job == nil || job.Paints() {
@@ -100,7 +101,7 @@ func (c *ruleChange) countByEvent(ctx context.Context, st Reader, finished []Eve
 			if slices.ContainsFunc(sources[i].skip, covers) || !InUserHistory(p) {
 				continue
 			}
-			if c.old.Public(p) != c.next.Public(p) {
+			if c.before.Public(p) != c.after.Public(p) {
 				event := sort.Search(len(finished), func(n int) bool { return p.AtMs < finished[n].EndMs })
 				counts[event].Add(1)
 			}
@@ -112,14 +113,14 @@ func (c *ruleChange) countByEvent(ctx context.Context, st Reader, finished []Eve
 
 // affectsClearOrStampOf reports whether the change hides or brings back a clear or a stamp of a finished event.
 func (c *ruleChange) affectsClearOrStampOf(event Event) bool {
-	for i := range c.old.jobs {
-		job := &c.old.jobs[i]
+	for i := range c.before.jobs {
+		job := &c.before.jobs[i]
 		duringEvent := event.StartMs < job.AtMs && job.AtMs < event.EndMs
 		if !job.Paints() || !duringEvent {
 			continue
 		}
-		wasActive := c.old.activeClearOrStamp(job.Number) != nil
-		isActive := c.next.activeClearOrStamp(job.Number) != nil
+		wasActive := c.before.activeClearOrStamp(job.Number) != nil
+		isActive := c.after.activeClearOrStamp(job.Number) != nil
 		if wasActive != isActive {
 			return true
 		}

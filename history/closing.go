@@ -21,7 +21,7 @@ type CurrentEvent struct {
 // closing is the last closing of the board, as of one version of the settings.
 type closing struct {
 	version uint64                // of the newest settings that were read
-	openMs  int64                 // the time of the last version under which the board was open
+	openMs  int64                 // when the last version was written under which the board was open
 	closed  *board.SettingsRecord // the version that closed it; nil if none has
 }
 
@@ -74,7 +74,8 @@ func lastClosing(versions []board.SettingsRecord) *closing {
 	c := &closing{}
 	for _, settings := range slices.Backward(versions) {
 		c.version = max(c.version, settings.Version)
-		open := !settings.Frozen && settings.State == board.StateLoaded
+		loaded := settings.State == board.StateLoaded // no import is under way
+		open := loaded && !settings.Frozen
 		if open {
 			c.openMs = settings.AtMs
 			return c

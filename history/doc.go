@@ -3,9 +3,13 @@
 //
 // These terms are used here and in the packages below:
 //   - A job is a change of many tiles by the staff. A clear sets them to colour 0, and a stamp puts a picture on them.
-//     A rollback takes placements back, and an undo takes a job back. The jobs are rows of the operators' shard.
+//     These two are said to paint. A rollback takes placements back, and an undo takes a job back.
+//   - The operators' shard is the 65th shard (board.OpsShard). Its rows are the jobs.
 //   - A placement is public unless a job has taken it back. It is then hidden. Rule decides that.
 //   - An event is one round of painting, from an empty board to its end. A board can host several in a row.
+//   - The board is open while players can place. Otherwise it is frozen: paused, or closed.
+//   - The open area is the part of the board that players see and paint (board.Settings.Shown).
+//   - An imported placement was made on another board, and loaded from files.
 //   - The history of a tile or of a user is a linked list in the journals: each placement names the commit
 //     of the previous one.
 //

@@ -19,14 +19,14 @@ type Event struct {
 	EndJob  string // the ID of the job that ended it. Unlike Number, it is not used again after a reset
 	StartMs int64  // when the previous event ended, or 0
 	EndMs   int64
-	// Jobs counts the board's jobs up to the last one that may have changed the event's public past.
-	// It can grow, because moderators can still roll back parts of a finished event. Pass it to Rule.Origin.
+	// Jobs says that the event's public past depends only on the board's first Jobs jobs.
+	// The number can grow, because moderators can still roll back parts of a finished event. Pass it to Rule.Origin.
 	Jobs int
 }
 
 // Corrections knows how hosts have changed finished events. Package people implements it.
 type Corrections interface {
-	// EventCorrection returns the sum of the corrections of the event that a job has ended.
+	// EventCorrection returns all corrections of an event, merged into one. endJob is its Event.EndJob.
 	EventCorrection(endJob string) board.EventCorrection
 }
 
@@ -54,7 +54,7 @@ func (r *Rule) FinishedEvents() []Event {
 			affectsFromMs[job.Number] = affectsFromMs[job.Undoes]
 		case job.Paints():
 			affectsFromMs[job.Number] = job.AtMs
-		default:
+		default: // a rollback
 			affectsFromMs[job.Number] = job.SinceMs
 		}
 		for n := range events {

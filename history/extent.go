@@ -44,7 +44,8 @@ func UnionAfter(records []board.SettingsRecord, afterMs int64, rectOf func(*boar
 	return union
 }
 
-// SettingsAt returns the settings that were active at a time. For a time before the first version, it returns that.
+// SettingsAt returns the settings that were active at a time.
+// For a time before the first version, it returns the first.
 // records must hold all versions in order, and at least one.
 func SettingsAt(records []board.SettingsRecord, atMs int64) board.Settings {
 	found := &records[0]

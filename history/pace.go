@@ -21,7 +21,7 @@ const samplesPerFrame = 16
 type Pace []int64
 
 // Frames returns the times of count frames, at least two. The first is fromMs and the last is toMs.
-// These two must enclose the pace. If the pace is empty, the frames are evenly spaced in time.
+// All times of the pace must lie between them. If the pace is empty, the frames are evenly spaced in time.
 func (p Pace) Frames(fromMs, toMs int64, count int) []int64 {
 	times := []int64{fromMs}
 	steps := count - 1
@@ -151,17 +151,23 @@ func (s Sampler) versionsOf(ctx context.Context, block board.BlockID, span Span)
 	}
 	newest := head.Version
 
-	first, err := journal.SearchTime(ctx, s.Store, block, 1, 2, span.FromMs)
+	search := func(among versionRange, atMs int64) (uint64, error) {
+		return journal.SearchTime(ctx, s.Store, block, among.first, among.end, atMs)
+	}
+	onlyOldest := versionRange{first: 1, end: 2}
+	onlyNewest := versionRange{first: newest, end: newest + 1}
+
+	first, err := search(onlyOldest, span.FromMs)
 	if err == nil && first > 1 { // the journal begins before the span
-		first, err = journal.SearchTime(ctx, s.Store, block, first, newest+1, span.FromMs)
+		first, err = search(versionRange{first: first, end: newest + 1}, span.FromMs)
 	}
 	if err != nil {
 		return versionRange{}, err
 	}
 
-	end, err := journal.SearchTime(ctx, s.Store, block, newest, newest+1, span.ToMs)
+	end, err := search(onlyNewest, span.ToMs)
 	if err == nil && end == newest { // the journal continues after the span
-		end, err = journal.SearchTime(ctx, s.Store, block, first, newest, span.ToMs)
+		end, err = search(versionRange{first: first, end: newest}, span.ToMs)
 	}
 	return versionRange{first: first, end: max(first, end)}, err
 }

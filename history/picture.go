@@ -54,7 +54,7 @@ func (p *Picture) index(at board.Point) int {
 }
 
 // BoardAt returns a valid rectangle of the board as it really was at a time. It includes what was rolled back later.
-// Each tile shows its last placement, in journal order, with that timestamp or an earlier one.
+// Each tile shows its last placement, in journal order, among those of atMs or earlier.
 //
 // Cost: it reads the whole journal of each block that overlaps the rectangle, so callers should cache the result.
 // That takes about half a microsecond for each placement, and 2 MiB of memory besides the picture.

@@ -56,7 +56,7 @@ func PublicPlacements(
 // The filter then has to clear that tile itself.
 type publicFilter struct {
 	visibility    *Visibility
-	rule          *Rule                  // that of visibility, for the rectangle only
+	rule          *Rule                  // visibility's rule, limited to the rectangle
 	actual        *Picture               // what the board really showed
 	public        *Picture               // what the public may see
 	pendingClears []*store.Job           // the active clears that the replay has not reached, oldest first
@@ -97,8 +97,8 @@ func (f *publicFilter) add(p *board.Placement) {
 	if !f.rule.Public(p) {
 		return
 	}
-	// Even a withheld clear must remove what the public sees.
-	// Its other tiles stay out, because they would reveal the shape of what it has cleared.
+	// A clear is always shown where the public sees a colour, even if the Visibility withholds that clear.
+	// On blank tiles it stays withheld, because it would reveal the shape of a picture that was never public.
 	clearsPublicTile := p.Kind == board.KindClear && f.public.At(p.Point()) != 0
 	if clearsPublicTile || !f.visibility.withholds(p) {
 		f.show(p)

@@ -23,7 +23,8 @@ import (
 //     A tile that already had colour 0 has no such record, so there it takes effect at the job's start.
 //   - A stamp is like a clear, with colours. It has a record on every tile that it covers.
 //   - What rollbacks and undos write is not public. These writes only make the board show what this rule says.
-//   - What an unknown job has written is public, unless an active rollback of everybody's placements selects it.
+//   - What a job has written that the rule does not know is public, unless an active rollback of everybody's
+//     placements selects it.
 //
 // So the order of rollbacks makes no difference. A placement that two rollbacks select returns when both are undone.
 type Rule struct {
@@ -36,7 +37,7 @@ type Rule struct {
 	clears          map[uint64]*store.Job         // by number
 	stamps          map[uint64]*store.Job         // by number
 	rollbacksOfAll  []*store.Job                  // those that select everybody's placements
-	rollbacksOfUser map[board.UserID][]*store.Job // the others, by each user whom they name
+	rollbacksOfUser map[board.UserID][]*store.Job // those that name users, by user
 }
 
 const (
@@ -169,7 +170,7 @@ func (r *Rule) NextClearMs(at board.Point, atMs int64) int64 {
 }
 
 // LastClear returns when a tile was last cleared. It ignores the clears that were undone or rolled back.
-// ok is false if there is no other.
+// ok is false if that leaves none.
 func (r *Rule) LastClear(at board.Point) (atMs int64, ok bool) {
 	for _, job := range r.clears {
 		if r.clearsTile(job, at) {

@@ -26,7 +26,7 @@ type RuleCache struct {
 	checkedAt time.Time // when the last successful check began
 
 	visibility      *Visibility
-	visibilityStale bool // there has been a check since visibility was last updated
+	visibilityStale bool // checkForJobs has run since visibility was last updated
 }
 
 // NewRuleCache returns the RuleCache of the board in a store.

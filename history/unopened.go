@@ -7,7 +7,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// UnopenedStamp is a stamp that may have tiles that never opened (see Visibility).
+// UnopenedStamp is a stamp that may reach outside the open area, onto tiles that players never got to see.
+// Such tiles have "never opened" (see Visibility).
 // From AtMs until EndMs, the public past shows those tiles as they were before the stamp, unless a clear follows.
 type UnopenedStamp struct {
 	Rect   board.Rect
@@ -16,7 +17,7 @@ type UnopenedStamp struct {
 	opened rects // all open areas from the stamp to the end of its event
 
 	betweenEvents bool  // it began after the end of an event, and before the board opened again
-	earlierStamps rects // if so: the other stamps since that end
+	earlierStamps rects // if betweenEvents: the stamps between that end and this one
 }
 
 // Opened reports whether a tile of the stamp has opened.
@@ -28,7 +29,7 @@ func (s *UnopenedStamp) WasBlank(at board.Point) bool {
 	return s.betweenEvents && !s.earlierStamps.contain(at)
 }
 
-// UnopenedStamps returns those that affect a rectangle at a time, oldest first.
+// UnopenedStamps returns the unopened stamps that affect a rectangle at a time, oldest first.
 func (v *Visibility) UnopenedStamps(rect board.Rect, atMs int64) []UnopenedStamp {
 	var stamps []UnopenedStamp
 	for _, stamp := range v.unopened {
@@ -65,8 +66,8 @@ func (v *Visibility) lastEventBefore(atMs int64) (event Event, ok bool) {
 	return Event{}, false
 }
 
-// replacedMs returns when the next event has replaced what was painted at a time, or Never.
-// It does so when it opens, or with its first stamp.
+// replacedMs returns when the picture of the event at paintedMs gave way to the next event, or Never.
+// That is when the board opened again, or the time of the next event's first stamp if that came earlier.
 func (v *Visibility) replacedMs(paintedMs int64) int64 {
 	event, ok := v.finishedEventAt(paintedMs)
 	if !ok {

@@ -23,7 +23,7 @@ type Visibility struct {
 	settings        []board.SettingsRecord // all versions, in order
 	settingsChanges int                    // how many of them change the open area, or open or close the board
 	finished        []Event
-	hidden          []Event          // those of finished that a host has hidden
+	hidden          []Event          // the finished events that a host has hidden
 	openedByJob     map[uint64]rects // for each active stamp and clear: what has opened since it began
 	unopened        []UnopenedStamp  // oldest first
 }
@@ -167,6 +167,7 @@ func settingsUpToEnd(versions []board.SettingsRecord, event Event) []board.Setti
 	}
 	last := versions[count-1]
 	endsEvent := last.Frozen && !last.OpenArea.Valid()
+	// This loop first drops last itself, and then its copies.
 	for endsEvent && count > 1 && isRepeat(versions[count-1], last) {
 		count--
 	}

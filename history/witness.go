@@ -28,7 +28,7 @@ type Witness struct {
 
 	mu       sync.Mutex // guards the fields below
 	journals map[store.Partition]seenEntry
-	jobs     map[string]Origin // by the key of the row
+	jobs     map[string]Origin // by the key of the job's row; each covers the job without its progress
 }
 
 // seenEntry is the newest entry that was read of a journal.
@@ -73,7 +73,7 @@ func (w *Witness) Rows(ctx context.Context, p store.Partition, after string) ite
 // Commit implements store.Store. It remembers a new journal entry, because a node never reads back what it wrote.
 func (w *Witness) Commit(ctx context.Context, c *store.Commit) (store.Result, error) {
 	result, err := w.Store.Commit(ctx, c)
-	isJournalEntry := len(c.Rows) == 1 && c.Rows[0].Key == ""
+	isJournalEntry := len(c.Rows) == 1 && c.Rows[0].Key == "" // a journal's entries have no key
 	if err == nil && result.Applied && isJournalEntry {
 		w.seeEntry(c.Partition, store.JournalEntry{Version: c.Head.Version, Value: c.Rows[0].Value})
 	}
@@ -115,7 +115,7 @@ func (w *Witness) seeJob(row store.Row) {
 	}
 }
 
-// Check returns an error that wraps ErrOtherHistory unless a store has all that the Witness has seen.
+// Check verifies that a store still has all that the Witness has seen. If not, the error wraps ErrOtherHistory.
 //
 // Cost: it reads all jobs, and one entry of each journal that the Witness has seen.
 func (w *Witness) Check(ctx context.Context, st store.Store) error {

@@ -38,7 +38,7 @@ type Maps struct {
 }
 
 // Heat counts the players' public placements from fromMs up to, but not including, toMs.
-// It divides a valid rectangle into pixels of shrink by shrink tiles.
+// It divides a valid rectangle into square pixels, whose side is shrink tiles long.
 // A placement that reached its journal after a newer one counts at the time of that one.
 //
 // Cost: if an earlier call had the same pixels and a recent period of the same length, Heat reads only the difference.

@@ -15,7 +15,7 @@ type window struct {
 	versionBefore VersionFinder
 
 	span       history.Span
-	earliestMs int64 // no block's range begins earlier. It is span.FromMs, unless the last slide has failed
+	earliestMs int64 // no counted range begins earlier. It is span.FromMs, unless the last update has failed
 	rule       *history.Rule
 	shrink     int      // the side of a pixel, in tiles
 	width      int      // in pixels
@@ -60,7 +60,8 @@ func (w *window) update(ctx context.Context, span history.Span, rule *history.Ru
 	return nil
 }
 
-// setRule adopts a newer rule. The blocks in which it may make a difference keep their old one until their recount.
+// setRule adopts a newer rule, for the window and for the blocks whose counts it cannot change.
+// The other blocks keep their old rule, which marks them for a recount.
 func (w *window) setRule(ctx context.Context, rule *history.Rule) error {
 	oldestCountedMs := w.earliestMs - journal.LateMsMax
 	var affected []history.Affected
@@ -109,7 +110,7 @@ func (w *window) recount(ctx context.Context, block board.BlockID, counted *coun
 	changes := map[int]int{} // by pixel
 	position := counted.start
 	err := position.Advance(ctx, w.store, block, w.span.ToMs, func(p *board.Placement) {
-		if !position.Before(counted.end) {
+		if !position.Before(counted.end) { // position is that of p, which was not counted yet
 			return
 		}
 		if w.includes(p, counted.rule) {

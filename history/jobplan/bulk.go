@@ -8,9 +8,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// A bulk action is one decision of a moderator that starts many jobs. For example, removing 5,000 users takes 100.
+// A bulk action is one decision of a moderator that starts many jobs: removing 5,000 users takes 100 jobs.
 // If each job had to read every block by itself, that would take minutes.
-// So the jobs that name users share one plan, which covers all their users. Only one of them has to write it.
+// So the jobs that name users share one plan, which covers all their users. Only one job has to carry it out.
 
 // SharesPlan reports whether a job uses the shared plan of its bulk action.
 func SharesPlan(jobs []store.Job, job *store.Job) bool {

@@ -23,7 +23,7 @@ type tile struct {
 	shown     board.Colour // on the board now
 	version   uint64       // of the commit with its newest placement
 	sawHidden bool         // the search has passed a hidden placement
-	reverted  int          // how many of those the job takes back
+	reverted  int          // how many of the hidden placements the job takes back
 }
 
 // run returns a change for each tile that shows the wrong colour.

@@ -20,7 +20,7 @@ import (
 // A rollback of all users reads the commits that have touched the rectangle since then.
 // Both follow each tile's history back to the placement that it will show.
 type Rollback struct {
-	job       *store.Job // selects the tiles. For an undo, it is the history.OriginalJob. nil if that is unknown
+	job       *store.Job // selects the tiles: the history.OriginalJob, or nil if that is missing
 	undoneJob uint64     // for an undo: the number of the job that it undoes
 	users     *userTiles // nil if the job names no users
 }
@@ -30,7 +30,7 @@ func NewRollback(jobs []store.Job, number uint64) *Rollback {
 	r := &Rollback{job: history.OriginalJob(jobs, number)}
 	if job := findJob(jobs, number); job != nil {
 		r.undoneJob = job.Undoes
-		if SharesPlan(jobs, job) {
+		if SharesPlan(jobs, job) { // plan for the whole bulk action
 			r.job = mergeBulk(jobs, job.Bulk)
 		}
 	}
@@ -40,6 +40,7 @@ func NewRollback(jobs []store.Job, number uint64) *Rollback {
 	return r
 }
 
+// namesUsers reports whether the job selects the placements of some users, and not everybody's.
 func (r *Rollback) namesUsers() bool { return len(r.job.Users) > 0 }
 
 // Plan returns the changes that the job still has to write in a rectangle, sorted by chunk and tile.

@@ -20,7 +20,8 @@ var errTooManyChanges = fmt.Errorf(
 // Changes returns the players' public placements in a valid rectangle and a period, in time order.
 // It leaves out those that were cleared. jobs must be all jobs of the board.
 //
-// Cost: it reads the whole journals of the rectangle's blocks, because a placement may cover a picture of any age.
+// Cost: it reads the whole journals of the rectangle's blocks.
+// That is needed because what a placement painted over may be of any age.
 func Changes(
 	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
 ) ([]board.TileChange, error) {
@@ -38,13 +39,13 @@ func Changes(
 			}
 			for i := range commit.Placements {
 				p := &commit.Placements[i]
-				if !rect.Contains(p.Point()) || !isPaint(p, rule) {
+				if !rect.Contains(p.Point()) || !isPublicAndUncleared(p, rule) {
 					continue
 				}
 				change := board.TileChange{Tile: p.Point(), User: p.User, AtMs: p.AtMs, Colour: p.Colour}
-				if below, painted := shown[change.Tile]; painted {
-					change.Before = below.Colour
-					change.Covers = below.User != p.User && below.Colour != p.Colour
+				if previous, painted := shown[change.Tile]; painted {
+					change.Before = previous.Colour
+					change.Covers = previous.User != p.User && previous.Colour != p.Colour
 				}
 				shown[change.Tile] = change
 				if p.Kind == board.KindUser && sinceMs <= p.AtMs && p.AtMs <= untilMs {
@@ -60,7 +61,7 @@ func Changes(
 	return changes, nil
 }
 
-// isPaint reports whether a placement is public, and is neither a clear nor removed by one.
-func isPaint(p *board.Placement, rule *history.Rule) bool {
+// isPublicAndUncleared reports whether a placement is public, and is neither a clear nor removed by one.
+func isPublicAndUncleared(p *board.Placement, rule *history.Rule) bool {
 	return p.Kind != board.KindClear && rule.Public(p) && !rule.Cleared(p.Point(), p.AtMs)
 }

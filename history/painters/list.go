@@ -1,5 +1,5 @@
 // Package painters tells moderators who has painted in an area. List sums up each painter's placements,
-// and Changes returns the single placements with what they covered.
+// and Changes returns the single placements with the colours that they painted over.
 //
 // Both read the journals for each call, and keep nothing. Times are Unix milliseconds. Begin with List.
 package painters
@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// List returns everybody who has painted in a query's rectangle, period and colour. It ignores the other fields.
-// Those with the most visible tiles come first. The result has no bans, networks or roles.
+// List returns everybody who has painted in a query's rectangle, period and colour. It ignores the rest of query.
+// Those with the most visible tiles come first. It does not fill in their bans, networks or roles.
 // jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
 // Cost: it reads the journals of the rectangle's blocks once, from an hour before the period.
@@ -27,7 +27,7 @@ func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.
 		return board.Painters{}, fmt.Errorf("history: list painters: list blocks: %w", err)
 	}
 	untilMs := cmp.Or(query.UntilMs, history.Never)
-	// The period stays within one event, as that of a rollback of everybody's placements does.
+	// The period is limited to one event, like the period of a rollback of everybody's placements.
 	sinceMs := max(query.SinceMs, store.EventStartMs(jobs, untilMs))
 	t := tally{
 		rule:     history.NewRuleWithin(jobs, query.Rect),

@@ -18,11 +18,11 @@ import (
 
 // Bounds of a follower. When it reaches one, the stream lags. Placements never wait for the follower.
 const (
-	followEvery      = 500 * time.Millisecond // between two rounds, unless the follower is behind
-	followTimeout    = time.Minute            // of one round; the next round continues from what was written
-	followReaders    = 8                      // blocks that it reads at once
-	followBlocks     = 128                    // blocks whose new commits it holds in memory at once
-	followPlacements = 1024                   // of one block in one round, rounded up to whole commits
+	followEvery        = 500 * time.Millisecond // between two rounds, unless the follower is behind
+	followTimeout      = time.Minute            // of one round; the next round continues from what was written
+	parallelReads      = 8                      // blocks that it reads at once
+	batchBlocksMax     = 128                    // blocks whose new commits it holds in memory at once
+	roundPlacementsMax = 1024                   // that it copies of one block in one round, rounded up to whole commits
 )
 
 // unknownCount stands for the number of new placements in a block that the feed does not see.
@@ -44,11 +44,11 @@ type Feed interface {
 // Each row is a conditional write that also says how far the blocks are copied.
 // So a commit is copied once, even if two followers run.
 type Follower struct {
-	store  history.Store
-	writer rowWriter
-	hidden hiddenBlocks
+	store   history.Store
+	writer  rowWriter
+	outside outsideBlocks
 
-	copied   map[board.BlockID]uint64 // the event journal is past at least so many placements of each block
+	copied   map[board.BlockID]uint64 // how many placements of each block need no copying any more, at least
 	frame    uint64                   // the feed's frame number before the last round
 	caughtUp bool                     // that round left nothing to copy
 }
@@ -59,7 +59,7 @@ func NewFollower(st history.Store) *Follower {
 }
 
 // Worker returns the work of following the journals while this node runs the jobs.
-// It does not use the store while the board does not change, unless a shrink has hidden some blocks.
+// It does not use the store while the board does not change, unless there are outside blocks.
 func (f *Follower) Worker(feed Feed) worker.Worker {
 	return worker.Worker{
 		Name:   "event-stream",
@@ -75,10 +75,11 @@ func (f *Follower) catchUp(ctx context.Context, feed Feed) error {
 	for ctx.Err() == nil && feed.RunsJobs() {
 		settings := feed.Settings()
 		frame := feed.FrameNumber()
-		if err := f.hidden.update(ctx, f.store, settings.Bounds()); err != nil {
+		if err := f.outside.update(ctx, f.store, settings.Bounds()); err != nil {
 			return err
 		}
-		if f.caughtUp && frame == f.frame && len(f.hidden.toRead) == 0 {
+		nothingNew := frame == f.frame && len(f.outside.toRead) == 0
+		if f.caughtUp && nothingNew {
 			return nil
 		}
 		behind, err := f.round(ctx, feed)
@@ -91,14 +92,14 @@ func (f *Follower) catchUp(ctx context.Context, feed Feed) error {
 			return err
 		}
 		if f.caughtUp {
-			f.hidden.toRead = nil
+			f.outside.toRead = nil
 			return nil
 		}
 	}
 	return nil
 }
 
-// round copies the new commits of the hidden blocks, and of those whose counts have changed.
+// round copies the new commits of the outside blocks, and of those whose counts have changed.
 // behind reports whether a block has more.
 func (f *Follower) round(ctx context.Context, feed Feed) (behind bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, followTimeout)
@@ -115,10 +116,10 @@ func (f *Follower) round(ctx context.Context, feed Feed) (behind bool, err error
 	feedCounts, firstErr := feed.BlockCounts(ctx)
 	wanted := f.newPlacements(feedCounts)
 	changed := slices.Sorted(maps.Keys(wanted))
-	for blocks := range slices.Chunk(changed, followBlocks) {
+	for blocks := range slices.Chunk(changed, batchBlocksMax) {
 		reads := make([]blockRead, len(blocks))
 		errs := forBlocks(blocks, func(i int, block board.BlockID) (err error) {
-			reads[i], err = f.readNew(ctx, block, min(wanted[block], followPlacements))
+			reads[i], err = f.readNew(ctx, block, min(wanted[block], roundPlacementsMax))
 			return err
 		})
 		var commits []newCommit
@@ -133,7 +134,7 @@ func (f *Follower) round(ctx context.Context, feed Feed) (behind bool, err error
 			switch {
 			case errs[i] != nil:
 				firstErr = cmp.Or(firstErr, errs[i])
-			case reads[i].reachedEnd:
+			case reads[i].reachedEnd: // the feed also counts the placements from before this follower started
 				f.copied[block] = max(f.copied[block], feedCounts[block])
 			case reads[i].placements < wanted[block]:
 				behind = true
@@ -151,7 +152,7 @@ func (f *Follower) newPlacements(feedCounts map[board.BlockID]uint64) map[board.
 			counts[block] = count - f.copied[block]
 		}
 	}
-	for _, block := range f.hidden.toRead {
+	for _, block := range f.outside.toRead {
 		counts[block] = unknownCount
 	}
 	return counts
@@ -165,7 +166,7 @@ type blockRead struct {
 }
 
 // readNew reads the next commits of a block, until it has the wanted number of placements or the journal ends.
-// It looks no further, because finding the end of a journal costs Cassandra a serial read.
+// It looks no further, because on Cassandra finding the end of a journal takes a slow (serial) read.
 // After an error, it returns what it has read so far.
 func (f *Follower) readNew(ctx context.Context, block board.BlockID, wanted uint64) (blockRead, error) {
 	lastCopied := f.writer.versions[block]
@@ -193,10 +194,10 @@ func (f *Follower) readNew(ctx context.Context, block board.BlockID, wanted uint
 	return read, nil
 }
 
-// forBlocks calls read for each block, followReaders at a time, and returns the error of each.
+// forBlocks calls read for each block, parallelReads at a time, and returns the error of each.
 func forBlocks(blocks []board.BlockID, read func(i int, block board.BlockID) error) []error {
 	errs := make([]error, len(blocks))
-	_ = worker.InParallel(followReaders, len(blocks), func(i int) error {
+	_ = worker.InParallel(parallelReads, len(blocks), func(i int) error {
 		errs[i] = worker.Catch(func() error { return read(i, blocks[i]) })
 		return nil // so that the other blocks are read too
 	})

@@ -241,19 +241,19 @@ func TestFollowerPausesAndCatchesUp(t *testing.T) {
 		wantEvents("on a node without the jobs", 0)
 		b.data.SetHealth(store.Health{LowSpace: true})
 		b.idle.Store(false)
-		for range 2 * followPlacements {
+		for range 2 * roundPlacementsMax {
 			b.paint(board.Point{}, 2)
 		}
 		wantEvents("while space is low", 0)
 		b.data.SetHealth(store.Health{})
-		wantEvents("with space", 1+2*followPlacements)
+		wantEvents("with space", 1+2*roundPlacementsMax)
 
 		broken.Store(true)
 		b.paint(board.Point{}, 3)
 		b.paint(board.Point{X: 500}, 3)
-		wantEvents("while one block cannot be read", 2+2*followPlacements)
+		wantEvents("while one block cannot be read", 2+2*roundPlacementsMax)
 		broken.Store(false)
-		wantEvents("after that", 3+2*followPlacements)
+		wantEvents("after that", 3+2*roundPlacementsMax)
 		b.check()
 
 		calls.Store(0)
@@ -275,7 +275,7 @@ func TestFollowerReadsHiddenBlocks(t *testing.T) {
 		for _, pause := range []time.Duration{2 * followEvery, time.Minute} { // the first one creates the block
 			time.Sleep(pause)
 			b.paint(board.Point{X: 500}, 1)
-			time.Sleep(hiddenEvery + followEvery)
+			time.Sleep(outsideEvery + followEvery)
 			synctest.Wait()
 			b.check()
 		}

@@ -32,7 +32,8 @@ func (r Reader) End(ctx context.Context) (uint64, error) {
 	return head.Version + 1, nil
 }
 
-// Rows returns some rows from a row on, or none if that row does not exist yet. The items have user IDs, not names.
+// Rows returns some rows, the first of which has the number from. It returns none if that row does not exist yet.
+// The items have user IDs, not names.
 // A placement that the public may not see keeps its index in the row, as an item that has only Hidden set.
 //
 // To keep a correct picture, listeners need the last write of each tile. But history.Rule may hide that write,
@@ -71,7 +72,7 @@ func (r Reader) publicRows(ctx context.Context, from uint64) ([][]board.HistoryI
 	return items, nil
 }
 
-// readRows returns the placements of some rows, and how many they are.
+// readRows returns the placements of some rows, and the total number of these placements.
 func (r Reader) readRows(ctx context.Context, from uint64) (rows [][]board.Placement, count int, err error) {
 	for row, err := range eventRows(ctx, r.Store, from) {
 		if err != nil {
@@ -118,7 +119,7 @@ func (f *itemFilter) publicItem(p *board.Placement) (board.HistoryItem, error) {
 	if chunk.Sequence < p.Sequence {
 		return board.HistoryItem{}, fmt.Errorf("this node's board is behind: %w", board.ErrRollbacksUnknown)
 	}
-	if chunk.Tiles[p.Tile] != p.Colour {
+	if chunk.Tiles[p.Tile] != p.Colour { // a later write follows, so listeners do not need this one
 		return board.HistoryItem{Hidden: true}, nil
 	}
 	// A public clear or stamp of a finished event keeps its kind. All else looks like the write of a rollback.

@@ -16,8 +16,10 @@ const (
 	recentMinutes = 30
 	// recentChangesMax is how many placements Recent keeps, with about 80 bytes each. It drops the oldest ones.
 	recentChangesMax = 100_000
-	// recentRowsMax is how far back Recent begins in the event journal. A busy board gets about two rows a second.
-	recentRowsMax = recentMinutes * 60 * 3
+	// rowsPerSecondMax is a generous estimate. A busy board gets about two rows a second.
+	rowsPerSecondMax = 3
+	// recentRowsMax is how far back Recent begins in the event journal.
+	recentRowsMax = recentMinutes * 60 * rowsPerSecondMax
 )
 
 // Recent keeps the placements of the last minutes, on the whole board. It takes them from the event journal.

@@ -41,7 +41,7 @@ func eventRows(ctx context.Context, st store.Journals, from uint64) iter.Seq2[st
 type newCommit struct {
 	board.CommitRef
 	placements []board.Placement
-	orderMs    int64 // the latest time in it or before it, so that sorting by this keeps the block's order
+	orderMs    int64 // the latest time read of its block so far; sorting by it keeps the block's order
 }
 
 // rowWriter appends rows to the event journal.
@@ -52,7 +52,7 @@ type rowWriter struct {
 	versions map[board.BlockID]uint64 // the last commit of each block that the rows before next contain
 }
 
-// load reads how far the event journal has got. It starts an empty one at the blocks' newest commits.
+// load reads how far the event journal has got. If that journal is empty, load writes its first table.
 func (w *rowWriter) load(ctx context.Context) error {
 	head, err := w.store.Head(ctx, store.Events())
 	if err != nil {
@@ -120,7 +120,7 @@ func (w *rowWriter) appendCommits(ctx context.Context, commits []newCommit) erro
 func commitsThatFit(commits []newCommit) int {
 	size := store.EventRowHeaderBytesMax
 	for count, commit := range commits {
-		size += store.EventReachedBytesMax
+		size += store.EventReachedBytesMax // the commit's block and version
 		for i := range commit.placements {
 			size += store.EventBytesMax + len(commit.placements[i].User)
 		}

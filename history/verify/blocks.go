@@ -55,7 +55,7 @@ func (c *blockCheck) check(ctx context.Context, block board.BlockID) error {
 			store.Block(block), snapshot.Version, state.Version)
 	}
 	for i, chunk := range served {
-		if chunk.waiting {
+		if chunk.toCompare {
 			c.report.addViolation("I5", "chunk %d: served at sequence %d, which the journal does not reach",
 				block.Chunk(i), chunk.sequence)
 		}
@@ -95,7 +95,7 @@ func (c *blockCheck) checkTileLinks(state *store.BlockState, commit *store.Journ
 
 // checkUserLinks checks a commit that has several placements of one user, as imports do.
 // Each of them but the first must link to this commit itself.
-// A link to another commit could make the user's history loop, and the sums of userChain would not show that.
+// A link to another commit could make the user's history loop. The later userChain cannot detect that.
 func (c *blockCheck) checkUserLinks(block board.BlockID, commit *store.JournalCommit) {
 	if len(commit.Placements) < 2 {
 		return
@@ -154,9 +154,9 @@ func (c *blockCheck) checkTicket(state *store.BlockState, p *board.Placement) {
 
 // chunkAsServed is a chunk as the node served it before its block's journal was read.
 type chunkAsServed struct {
-	waiting  bool // the replay has not reached this sequence yet
-	sequence uint64
-	tiles    *board.Tiles
+	toCompare bool // the chunk has placements, and the replay has not reached its sequence yet
+	sequence  uint64
+	tiles     *board.Tiles
 }
 
 type servedChunks [board.BlockChunks]chunkAsServed
@@ -171,7 +171,7 @@ func (c *blockCheck) readServed(block board.BlockID) *servedChunks {
 		if !ok {
 			c.chunksUnserved++
 		}
-		chunks[i] = chunkAsServed{waiting: ok && sequence > 0, sequence: sequence, tiles: tiles}
+		chunks[i] = chunkAsServed{toCompare: ok && sequence > 0, sequence: sequence, tiles: tiles}
 	}
 	return &chunks
 }
@@ -180,10 +180,10 @@ func (c *blockCheck) readServed(block board.BlockID) *servedChunks {
 func (c *blockCheck) compareServed(served *servedChunks, p *board.Placement, state *store.BlockState) {
 	index := p.Chunk.IndexInBlock()
 	chunk := &served[index]
-	if !chunk.waiting || chunk.sequence != p.Sequence {
+	if !chunk.toCompare || chunk.sequence != p.Sequence {
 		return
 	}
-	chunk.waiting = false
+	chunk.toCompare = false
 	if chunk.tiles == nil || *chunk.tiles != state.Chunks[index].Tiles {
 		c.report.addViolation("I5", "chunk %d: what is served differs from the journal at sequence %d",
 			p.Chunk, p.Sequence)

@@ -68,7 +68,7 @@ func (c *userChain) add(t *turn) {
 }
 
 // isCompleteFrom reports whether a walk back from a commit finds exactly the user's placements.
-// If none of the imported placements is linked, the walk need not find those.
+// If no imported placement links to an earlier one, the walk need not find the imported ones.
 func (c *userChain) isCompleteFrom(newest commitKey) bool {
 	if c.placedSum+c.importedSum == newest.hash() {
 		return true

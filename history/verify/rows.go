@@ -30,7 +30,7 @@ func (c *userCheck) checkRows(ctx context.Context, shard int) error {
 			c.compareRow(user, &row, state)
 			c.compareChain(user, &row, state)
 		}
-		accepted := row.Sequence != 0
+		accepted := row.Sequence != 0 // a row gets its sequence number once the placement is on the board
 		if accepted && (!hasTurns || row.Turn > state.newest.number) {
 			c.noteUnseenTurn(user, &row)
 		}
@@ -80,7 +80,7 @@ func (c *userCheck) compareChain(user board.UserID, row *store.UserRow, state *u
 	}
 }
 
-// noteUnseenTurn handles a row whose accepted placement was not in the journals.
+// noteUnseenTurn handles a row whose accepted placement was not found in the journals.
 // If the commit that the row names was read, the placement is lost.
 // Otherwise the user may have placed since, and checkUnreadCommits decides.
 func (c *userCheck) noteUnseenTurn(user board.UserID, row *store.UserRow) {

@@ -11,8 +11,8 @@ import (
 type turn struct {
 	user     board.UserID
 	kind     board.Kind // board.KindUser or board.KindImport
-	commit   commitKey  // that has this placement
-	previous commitKey  // that has the user's previous one
+	commit   commitKey  // the commit with this placement
+	previous commitKey  // the commit with the user's previous placement
 
 	// The spool drops the fields below for an imported placement, because only its links are checked.
 	number          uint64 // 1 for the user's first turn

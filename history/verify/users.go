@@ -18,7 +18,7 @@ type userCheck struct {
 	throttles throttleCache
 
 	readUpTo    map[board.BlockID]uint64    // the version up to which each journal was read
-	namedByRows map[board.BlockID]uint64    // the highest later version that a user's row names
+	namedByRows map[board.BlockID]uint64    // the highest version beyond readUpTo that a user's row names
 	users       map[board.UserID]*userState // of the current shard
 }
 
@@ -111,7 +111,7 @@ func (c *userCheck) checkTurn(ctx context.Context, t *turn) error {
 		c.report.addViolation("I2", "user %q: turn %d follows turn %d: placements between are not on the board",
 			t.user, t.number, before.number)
 	}
-	if before.number == 0 {
+	if before.number == 0 { // the user has no earlier turn to compare with
 		return nil
 	}
 	if isNext && t.previous != before.commit {
@@ -129,7 +129,8 @@ func (c *userCheck) checkCooldown(ctx context.Context, state *userState, before 
 	if err != nil {
 		return fmt.Errorf("read settings: %w", err)
 	}
-	if !ok || before.settingsVersion < 1 || before.settingsVersion > t.settingsVersion {
+	versionsInOrder := 1 <= before.settingsVersion && before.settingsVersion <= t.settingsVersion
+	if !ok || !versionsInOrder {
 		c.report.addViolation("I1", "user %q: turn %d is under settings version %d, after version %d",
 			t.user, t.number, t.settingsVersion, before.settingsVersion)
 		return nil
@@ -155,7 +156,7 @@ func (c *userCheck) checkCooldown(ctx context.Context, state *userState, before 
 type throttleCache struct {
 	readSettings func(context.Context) ([]board.SettingsRecord, error)
 	throttles    []board.Throttle // the first is that of version 1
-	loadedFor    uint64           // the newest version for which the settings were read
+	loadedFor    uint64           // the newest version that has caused a load; it causes no second one
 }
 
 // at returns the throttle of a version. ok is false if there is no such version.

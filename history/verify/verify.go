@@ -37,7 +37,8 @@ type Options struct {
 	Settings func(context.Context) ([]board.SettingsRecord, error)
 	// Served may be nil. Board then compares no chunks.
 	Served ServedChunk
-	// Progress is called with the part of the work that is done, as a number of blocks. It may be nil.
+	// Progress is called with the share of all work that is done, scaled so that total is the number of blocks.
+	// It may be nil.
 	Progress func(done, total int)
 	// BufferBytes is the memory for placements that wait to be checked. The rest go to a temporary file.
 	// 0 means 16 MiB.

@@ -20,7 +20,7 @@ type Reader interface {
 }
 
 // SeekTime returns the version from which to read a block's journal, to find all placements of sinceMs or later.
-// A journal is only roughly in time order, so that version lies LateMsMax before sinceMs.
+// A journal is only roughly in time order, so it searches for the time LateMsMax before sinceMs.
 func SeekTime(ctx context.Context, st Reader, block board.BlockID, sinceMs int64) (uint64, error) {
 	atMs := sinceMs - LateMsMax
 	if atMs <= 0 {

@@ -70,14 +70,14 @@ func (q *VersionQueue) ReadBack(
 ) error {
 	var page []store.BlockCommit
 	pageSize := uint64(1)
-	oldestRead := uint64(math.MaxUint64)
+	oldestRead := uint64(math.MaxUint64) // nothing is read yet
 	for {
 		last, ok := q.newestBefore(oldestRead)
 		if !ok {
 			return nil
 		}
-		closeToLastPage := oldestRead-last <= pageSize
-		if closeToLastPage {
+		nearPreviousPage := oldestRead-last <= pageSize
+		if nearPreviousPage {
 			pageSize = min(2*pageSize, pageCommitsMax)
 		} else {
 			pageSize = 1
