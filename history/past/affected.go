@@ -15,9 +15,9 @@ type affectedCache struct {
 	rules *history.RuleCache
 	now   func() time.Time
 
-	mu    sync.Mutex                  // guards the fields below, and is held during a search
-	byJob map[uint64]history.Affected // by the job's number
-	since time.Time                   // when the search for the first of them began
+	mu            sync.Mutex                  // guards the fields below, and is held during a search
+	byJob         map[uint64]history.Affected // by the job's number
+	firstSearchAt time.Time                   // when the search for the oldest result in byJob began
 }
 
 // affectedBy returns what one of a rule's jobs affects. The result is empty for an undo of an unknown job.
@@ -30,7 +30,7 @@ func (c *affectedCache) affectedBy(ctx context.Context, rule *history.Rule, job 
 	}
 	if len(c.byJob) == 0 {
 		c.byJob = map[uint64]history.Affected{}
-		c.since = c.now()
+		c.firstSearchAt = c.now()
 	}
 	if original := history.OriginalJob(rule.Jobs(), job.Number); original != nil {
 		var err error
@@ -48,7 +48,7 @@ func (c *affectedCache) affectedBy(ctx context.Context, rule *history.Rule, job 
 func (c *affectedCache) completeBeforeMs() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	searchedAt := c.since
+	searchedAt := c.firstSearchAt
 	if len(c.byJob) == 0 {
 		searchedAt = c.now()
 	}

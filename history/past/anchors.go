@@ -20,7 +20,8 @@ import (
 // A tile that nobody has painted in so many segments has a short history anyway.
 const anchorSegmentsMax = 32
 
-// anchor is a placement from whose time on a tile's patches are still right. These conditions ensure that:
+// anchor is a placement that new jobs have not affected: its tile's patches are still right from its time on.
+// A placement is an anchor if it meets these conditions:
 //   - It is public, and comes after all placements of the tile that new jobs hide or show again.
 //   - It was in the journal before those jobs began. So they saw it, and have not written the tile.
 //   - No later placement in the journal has an earlier time.

@@ -12,7 +12,7 @@ import (
 
 // clip has all that is needed to draw a block at any time of one segment.
 // Playing it is many times faster than reading the segment's commits.
-// A clip shows what really happened, so no job changes it. It has no users.
+// A clip shows what really happened, so no job changes it. It does not say who placed a tile.
 //
 // Its bytes are, with integers in little-endian order:
 //
@@ -38,7 +38,8 @@ const (
 	lengthBytes        = 4 // of the clip's first field
 	tileAndColourBytes = 3 // of a placement, after its time
 
-	// markEvery is how many placements upTo has to decode, unless some were late.
+	// markEvery is the number of placements between two marks.
+	// upTo begins at a mark, so it decodes about that many, unless some placements were late.
 	markEvery = 64
 )
 

@@ -6,8 +6,11 @@
 //   - A segment is the commits between two checkpoints. The tail is the commits after the last one.
 //   - A clip has the checkpoint before a segment, and the time, tile and colour of each placement in it.
 //     Playing a clip up to a time draws the block at that time.
+//   - An origin is a hash of a journal up to some entry, or of some jobs. It reveals files of another history.
 //
-// These terms describe what the public may see (package history defines jobs, and public and hidden placements):
+// These terms describe what the public may see:
+//   - A job is a rollback, a clear, a stamp (which paints a picture), or the undo of a job.
+//   - The rule (history.Rule) decides from the jobs which placements are public, and which are hidden.
 //   - A patch gives a tile's public colour for a period in which the tile really showed a hidden placement.
 //   - A tile is stale if its patches must be computed again, as after a job.
 //   - An anchor is a placement from which that computation can begin, instead of the tile's newest one.

@@ -42,7 +42,8 @@ func (p *Past) Fingerprints(
 			fingerprints[id] = result.fingerprint
 		}
 	})
-	return fingerprints, err == nil && q.settled(), err
+	settled = err == nil && q.settled()
+	return fingerprints, settled, err
 }
 
 // BlocksAt is like BoardAt, for some blocks that Fingerprints has just returned.

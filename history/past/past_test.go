@@ -183,7 +183,7 @@ func TestOnlyTheNodeThatRunsJobsCatchesUpEveryRound(t *testing.T) {
 	for i, step := range []struct {
 		after          time.Duration
 		runsJobs, want bool
-	}{{0, false, true}, {checkpointInterval, false, false}, {readAheadInterval, false, true}, {checkpointInterval, true, true}} {
+	}{{0, false, true}, {checkpointInterval, false, false}, {otherNodesInterval, false, true}, {checkpointInterval, true, true}} {
 		now, runsJobs = now.Add(step.after), step.runsJobs
 		before := p.watermark.Load()
 		must(0, round(t.Context()))

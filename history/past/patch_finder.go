@@ -94,6 +94,7 @@ func (b *block) finishFinders(ctx context.Context, finders map[blockTile]*patchF
 			}
 		}
 		if patched := old.find(tile, atMs); patched != nil {
+			// A patch means that a hidden placement covered a public one. The finder takes the newer one first.
 			finder.addHidden(atMs, tile.colourIn(actual))
 			finder.addPublic(atMs, patched.Colour)
 		} else {
@@ -136,8 +137,13 @@ func (f *patchFinder) add(p *board.Placement) {
 // addPublic takes a public placement. The public sees it until the next public one.
 // If a hidden placement covers it before that, it needs a patch from then on.
 func (f *patchFinder) addPublic(atMs int64, colour board.Colour) {
-	coveredMs := max(atMs, f.earliestMs)
-	needed := patch{FromMs: max(coveredMs, f.fromMs), ToMs: f.earliestPublicMs, Tile: blockTileOf(f.at), Colour: colour}
+	coveredMs := max(atMs, f.earliestMs) // when the next placement covered this one
+	needed := patch{
+		FromMs: max(coveredMs, f.fromMs),
+		ToMs:   f.earliestPublicMs,
+		Tile:   blockTileOf(f.at),
+		Colour: colour,
+	}
 	if needed.FromMs < needed.ToMs {
 		f.found = append(f.found, needed)
 	}

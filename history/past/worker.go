@@ -17,20 +17,20 @@ import (
 const (
 	// checkpointInterval is how often the worker reads new commits.
 	checkpointInterval = time.Minute
-	// readAheadInterval is how often the worker reads new commits on a node that does not run the jobs.
-	readAheadInterval = 10 * time.Minute
+	// otherNodesInterval is how often the worker reads new commits on a node that does not run the jobs.
+	otherNodesInterval = 10 * time.Minute
 	// prepareTimeMax is how long each round may spend on missing clips, as after an upgrade or a restore.
 	prepareTimeMax = 5 * time.Second
 )
 
 // Worker returns the work of keeping checkpoints, clips and patches current, so that no request reads a long journal.
 //
-// In a cluster, the node that runs the jobs writes the checkpoints in time. The others catch up less often,
-// so that more nodes cost the store few more requests.
+// In a cluster, the node that runs the jobs writes the checkpoints soon after they are due.
+// The others catch up less often, so that more nodes cost the store few more requests.
 func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	var caughtUpAt time.Time
 	round := func(ctx context.Context) error {
-		if !runsJobs() && p.now().Sub(caughtUpAt) < readAheadInterval {
+		if !runsJobs() && p.now().Sub(caughtUpAt) < otherNodesInterval {
 			return nil
 		}
 		if err := p.catchUp(ctx); err != nil {
@@ -48,6 +48,7 @@ func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	}
 }
 
+// catchUp brings all blocks of the board up to date. It then prepares the heat map and missing clips.
 func (p *Past) catchUp(ctx context.Context) error {
 	nowMs := p.now().UnixMilli()
 	settings, err := p.SettingsAt(ctx, nowMs)

@@ -36,7 +36,7 @@ type counter struct {
 	unfinished bool // the last round has failed or panicked, so the next one needs no request
 	saveFailed bool // the last save has failed, and the log has said so
 
-	// For pause.
+	// Only pause reads these fields.
 	frame        uint64    // the feed's frame number
 	frameSeenAt  time.Time // when that number was new
 	workingSince time.Time
@@ -56,17 +56,17 @@ func newCounter(cfg Config, results *results) *counter {
 
 // update counts if that is due. It frees the counts when rankings are turned off, or another node takes over the jobs.
 func (c *counter) update(ctx context.Context) error {
-	idle := time.Since(c.results.latest.Load().endedAt)
+	sinceLastRound := time.Since(c.results.latest.Load().endedAt)
 	asked := c.results.asked.Swap(false)
-	requested := asked && idle > rankEvery
-	behind := idle > keepUpEvery && (c.tally != nil || c.file.exists())
-	due := requested || behind || c.unfinished
+	requested := asked && sinceLastRound > rankEvery
+	mustKeepUp := sinceLastRound > keepUpEvery && (c.tally != nil || c.file.exists())
+	due := requested || mustKeepUp || c.unfinished
 
 	var err error
 	if due && shouldCount(c.feed) && c.feed.Loaded() {
 		err = c.countAndSave(ctx)
 	}
-	if !shouldCount(c.feed) {
+	if !shouldCount(c.feed) { // this may have changed during the round
 		c.forget()
 		return nil
 	}
@@ -142,7 +142,7 @@ func (c *counter) rounds(ctx context.Context) error {
 func (c *counter) round(ctx context.Context) error {
 	began := time.Now()
 	c.workingSince = began
-	if err := c.followJobs(ctx); err != nil {
+	if err := c.updateRule(ctx); err != nil {
 		return err
 	}
 	recountBegan := time.Now()
@@ -203,8 +203,8 @@ func (c *counter) rank(ctx context.Context, roundBegan time.Time) error {
 	return nil
 }
 
-// followJobs gives the tally the newest rule. A new event gets a new tally.
-func (c *counter) followJobs(ctx context.Context) error {
+// updateRule gives the tally the newest rule. A new event gets a new tally.
+func (c *counter) updateRule(ctx context.Context) error {
 	rule, err := c.event.Rules().Latest(ctx)
 	if err != nil {
 		return err

@@ -33,7 +33,7 @@ var errNotCounting = errors.New("history: rankings are off, or another node coun
 
 // Feed is what a Ranker needs to know from its node.
 type Feed interface {
-	// RunsJobs reports whether this node owns the operators' shard.
+	// RunsJobs reports whether this node runs the jobs. Only one node of a cluster should.
 	RunsJobs() bool
 	// FrameNumber grows when the board changes.
 	FrameNumber() uint64

@@ -127,7 +127,8 @@ func (t *tally) markPlacement(p *board.Placement, version uint64) {
 	if version == unknownVersion {
 		tile.from = block.versionAt(p.AtMs) // the recount finds the placement in the tile's history
 	} else {
-		tile.from = block.Next // the tile's history is needed only to find its owner
+		// The recount reads that commit directly. So it needs the tile's history only to find the owner.
+		tile.from = block.Next
 		recount.commits = append(recount.commits, version)
 	}
 	recount.areas = append(recount.areas, tile)

@@ -22,7 +22,8 @@ import (
 const (
 	// tallyFormat must change with what is saved, and with how placements count. Nodes then ignore older files.
 	tallyFormat = "rankings 2"
-	// A tally is saved when it has read 1/saveShare of its size. So saving costs each placement the same on all boards.
+	// A tally is saved when its unsaved placements and follows exceed 1/saveShare of score.Counts.Size.
+	// So the cost of saving, divided by the placements, is the same on small and large boards.
 	saveShare = 32
 	// A tally is also saved after unsavedMax placements, because a start has to read those again.
 	unsavedMax = 500_000
@@ -77,7 +78,8 @@ func (t *tally) saveDue() bool {
 	return !t.hasStaleBlocks() && t.unsaved > min(t.counts.Size()/saveShare, unsavedMax)
 }
 
-// origin computes the Origin of the jobs and the journal entries that a header names, as a store has them.
+// origin returns a hash of the jobs and the journal entries that a header says were counted.
+// It reads those entries from the store, so the hash differs from the saved one if the store has another history.
 func (f tallyFile) origin(
 	ctx context.Context, st history.Reader, rule *history.Rule, header *fileHeader,
 ) (history.Origin, error) {

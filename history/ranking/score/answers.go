@@ -19,10 +19,10 @@ func (c *Counts) Top() board.Rankings {
 }
 
 func (c *Counts) periodRankings(byStanding, byPlaced measure) board.PeriodRankings {
-	placements := &c.players.scores[byPlaced]
+	placedScores := &c.players.scores[byPlaced]
 	return board.PeriodRankings{
-		Players:    placements.ranked,
-		Placements: placements.total,
+		Players:    placedScores.ranked,
+		Placements: placedScores.total,
 		Standing:   c.topLists(byStanding),
 		Placed:     c.topLists(byPlaced),
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// hourMs is the length of the last hour.
+// hourMs is one hour, the period of the measures hourStanding and hourPlaced.
 const hourMs = 3600 * 1000
 
 // Counts holds the rankings of one event. Top, Own and Tiles are safe for concurrent use.
@@ -64,7 +64,8 @@ func (c *Counts) Add(p Placement) {
 		return
 	}
 	c.credit(placed, author, +1)
-	if p.Cleared || author == nobody || b.colourOf(tileAt(p.At)) != p.Colour {
+	changesColour := b.colourOf(tileAt(p.At)) != p.Colour
+	if p.Cleared || author == nobody || changesColour {
 		c.paint(b, p.asPainted(author))
 	}
 }

@@ -144,7 +144,8 @@ func (c *Counts) loadBlocks(in *gob.Decoder, count int) error {
 		if err := in.Decode(b); err != nil {
 			return err
 		}
-		b.Recent = slices.Grow(b.Recent, len(b.Recent)/8) // otherwise the next placement would copy them all
+		spare := len(b.Recent) / 8 // without spare capacity, the next placement would copy them all
+		b.Recent = slices.Grow(b.Recent, spare)
 		c.blocks[b.ID] = b
 	}
 	return nil

@@ -7,7 +7,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// leadersMax bounds a list of leaders. It is longer than a top list, so many leaders can drop out before a refill.
+// leadersMax bounds the leaders: the best contestants, who are kept sorted, and from whom a top list is taken.
+// There are more leaders than a top list needs, so many can drop out before refillLeaders must search everybody.
 const leadersMax = 4 * board.RankedMax
 
 // entry is a player or a group with their count of tiles.
@@ -26,7 +27,7 @@ type scores struct {
 	total     int           // the sum of their tiles
 
 	leaders []entry // everybody with tiles who is not worse than cutoff, the best first
-	cutoff  entry   // it has no tiles if the leaders are everybody
+	cutoff  entry   // the worst entry that may be a leader. It is zero if everybody with tiles is one
 }
 
 // compare sorts the best first, and ties by their IDs.
