@@ -9,7 +9,7 @@
 //   - A board is settled once no placement of its time can still arrive.
 //
 // When the rule has a new version, the cache compares a file's fingerprints before it serves the file again.
-// It then draws only the blocks that differ.
+// It then draws only the blocks that differ. A PNG or a scaled-down board is drawn again as a whole.
 //
 // Begin with Cache.Draw in draw.go.
 package pastboard
@@ -68,7 +68,7 @@ type Source interface {
 type Folder interface {
 	// BoardsDir returns its path, or "" if the node keeps no files. It belongs to one epoch.
 	BoardsDir() string
-	// HasSpace reports whether placements can spare disk space.
+	// HasSpace reports whether the disk has room for more files, besides what placements need.
 	HasSpace(ctx context.Context) bool
 }
 
@@ -83,7 +83,7 @@ type Key struct {
 type Info struct {
 	Hash    uint64 // of its bytes, so it changes only if the picture does
 	Bytes   int64
-	Shrink  int  // see picture.View
+	Shrink  int  // the side of a pixel, in tiles
 	Settled bool // only a job can still change it
 }
 
@@ -187,7 +187,7 @@ func (c *Cache) entry(key Key) (entry, bool) {
 	return e, ok
 }
 
-// remember replaces a board's entry. A board that only the worker has updated keeps the time of its last use.
+// remember replaces a board's entry. It keeps the time of the last use, because an update is not a use.
 func (c *Cache) remember(key Key, d *drawing, info Info, rule int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -32,7 +32,7 @@ var ErrChanging = errors.New("pastboard: the past keeps changing")
 // drawing is an encoded board, with what is needed to update it.
 type drawing struct {
 	body         []byte
-	settingsHash uint64 // see request.settingsHash
+	settingsHash uint64 // of the epoch, view, bounds and palette with which it was drawn
 	blocks       map[board.BlockID]drawnBlock
 }
 
@@ -57,10 +57,11 @@ func (r *request) settingsHash() uint64 {
 
 // inParts reports whether the board is compressed in parts, so that single blocks can be replaced (parts.go).
 // Other boards are compressed as a whole.
-func (r *request) inParts() bool { return r.Format == Packed && r.view.Shrink == 1 }
+func (r *request) inParts() bool { return r.Format == Packed && r.view.Shrink == fullSize }
 
 // Draw returns a board that is current, even if a job comes while it is drawn.
-// It draws only what the stored board lacks, and stores the result. An error about the view is a problem.
+// It draws only what the stored board lacks, and stores the result.
+// If the view does not fit the board, the error comes from package problem, and is meant for the client.
 func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
 	c.working.Lock()
 	defer c.working.Unlock()

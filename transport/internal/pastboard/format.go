@@ -17,6 +17,9 @@ const (
 	PNG    Format = "png"
 )
 
+// fullSize is the shrink of a board that is not scaled down: one pixel for each tile.
+const fullSize = 1
+
 // MediaType returns the Content-Type.
 func (f Format) MediaType() string {
 	if f == PNG {
@@ -28,11 +31,11 @@ func (f Format) MediaType() string {
 // Gzipped reports whether a Cache returns this format as a gzip stream.
 func (f Format) Gzipped() bool { return f == Packed }
 
-// ViewWithin is picture.View.Within for a board with these settings.
-// Programs take the coordinates in a packed board for those of the real one, so it is scaled down only on request.
+// ViewWithin cuts a view to a board with these settings, and chooses its shrink if that is not set.
+// A packed board is scaled down only on request, because programs expect its coordinates to be the real ones.
 func (f Format) ViewWithin(view picture.View, settings *board.Settings) (picture.View, error) {
 	if f == Packed {
-		view.Shrink = cmp.Or(view.Shrink, 1)
+		view.Shrink = cmp.Or(view.Shrink, fullSize)
 	}
 	return view.Within(settings.Bounds())
 }
@@ -52,7 +55,7 @@ func (f Format) Encode(c *picture.Canvas, settings *board.Settings, epoch uint64
 	return wire.AppendBoard(buffer, &body), nil
 }
 
-// bodyHeader returns a scaled-down board without chunks.
+// bodyHeader returns a body without chunks, with the size that the board has at a shrink.
 // Its Tick and Incarnation are zero, because no frames follow a past board.
 func bodyHeader(settings *board.Settings, shrink int, epoch uint64) wire.BoardBody {
 	size := picture.View{Rect: settings.Bounds(), Shrink: shrink}.Pixels()

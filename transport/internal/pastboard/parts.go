@@ -65,7 +65,7 @@ var (
 
 // joinParts returns the gzip stream of some parts, and sets their offsets.
 func joinParts(parts []*compressed) []byte {
-	const trailerBytes = 8
+	const trailerBytes = 8 // the CRC and the length of the uncompressed bytes
 	size := len(gzipHeader) + len(deflateEnd) + trailerBytes
 	for _, p := range parts {
 		size += len(p.bytes)
@@ -86,7 +86,7 @@ func joinParts(parts []*compressed) []byte {
 var zeros [1 << 13]byte
 
 // joinCRCs returns the checksum of two texts in a row, from the checksum of each.
-// A CRC is linear, so zeros can stand in for the second text.
+// A CRC is linear, so crc(a+b) = crc(a+z) ^ crc(z) ^ crc(b), where z is as many zero bytes as b has bytes.
 func joinCRCs(first, second, secondBytes uint32) uint32 {
 	var ofZeros uint32
 	for secondBytes > 0 {
@@ -123,7 +123,7 @@ type packer struct {
 }
 
 func newPacker(r *request) *packer {
-	return &packer{compressor: newCompressor(), area: r.view.Rect, header: bodyHeader(&r.settings, 1, r.epoch)}
+	return &packer{compressor: newCompressor(), area: r.view.Rect, header: bodyHeader(&r.settings, fullSize, r.epoch)}
 }
 
 // pack returns the half that replaces old, from the chunks of its block, which are in order.
