@@ -36,7 +36,8 @@ func (a *access) identify(w http.ResponseWriter, r *http.Request, needed route.R
 	}
 	caller, err := a.identifier.Caller(r, needed)
 	if err != nil {
-		if r.URL.Path == placementsPath { // without the bad cookie, a page that polls can place as a new guest
+		if r.URL.Path == placementsPath {
+			// Once its invalid session cookie is deleted, a page that polls can place as a new guest.
 			a.issuer.DropBadCookie(w, r, caller.Identity.(auth.Identity), err)
 		}
 		return caller, err
@@ -51,7 +52,7 @@ func (a *access) identify(w http.ResponseWriter, r *http.Request, needed route.R
 func explainMissingRole(caller route.Caller, needed route.Role, path string) error {
 	signedIn := caller.User != ""
 	switch {
-	case needed == route.Anyone:
+	case needed == route.Anyone: // only a stranger lacks this role
 		return problem.New(problem.Private, "")
 	case !signedIn && (path == placementsPath || path == ownRanksPath): // released clients expect this code there
 		return problem.Refusal(board.CodeSignIn, 0)

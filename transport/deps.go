@@ -70,14 +70,14 @@ type Deps struct {
 
 	// What reads the journals.
 	History histories.Source
-	Events  stream.Journal
+	Events  stream.Journal // of the event stream; finished events are in Archive
 	Past    past.Source
 	Archive Archive
 
 	// The services.
-	Names       *people.Service
+	Names       *people.Service // names, links, roles and reports
 	Networks    *networks.Service
-	Captchas    captcha.UsedTokens
+	Captchas    captcha.UsedTokens // the captcha tokens that were used already
 	Groups      *groups.Service
 	Moderation  *moderation.Service
 	Maintenance operate.Maintenance

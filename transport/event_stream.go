@@ -27,6 +27,7 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	// For the rate limit, opening a stream counts as much as reading a page of a history.
 	if err := e.clients.TakeCost(r, histories.Cost); err != nil {
 		return err
 	}
@@ -35,7 +36,7 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 	return e.streams.Serve(w, r, request)
 }
 
-// readStreamRequest reads where a listener wants to begin, and which placements it wants.
+// readStreamRequest reads where a client wants to begin, and which placements it wants.
 func readStreamRequest(r *http.Request) (stream.Request, error) {
 	query, err := params.Query(r, "after", "rect", "user")
 	if err != nil {

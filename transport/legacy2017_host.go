@@ -70,7 +70,7 @@ func (h *LegacyHost) NewcomerWaitMs(r *http.Request) int64 {
 	return h.auth.Newcomers.WaitMs(who, time.Now())
 }
 
-// Placing records the network of a user who is about to place a tile.
+// Placing is called before a user places a tile. It records which network they come from.
 func (h *LegacyHost) Placing(r *http.Request, user board.UserID) {
 	if !h.networks.NeedsRecord(user) {
 		return // saves checking the token again
@@ -81,8 +81,7 @@ func (h *LegacyHost) Placing(r *http.Request, user board.UserID) {
 	}
 	onTurn := h.auth.Origins.RecordPlacement(who, h.auth.Origins.Of(r))
 	if onTurn != nil {
-		// This API learns neither the user's turn nor the time of their previous placement.
-		// That costs little: bots place often, so the node soon knows them.
+		// onTurn takes the user's turn and the time of their previous placement. The 2017 API learns neither.
 		const unknownTurn, unknownTime = 0, 0
 		onTurn(unknownTurn, unknownTime)
 	}

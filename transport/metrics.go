@@ -12,10 +12,10 @@ import (
 type metrics struct {
 	requests *prometheus.CounterVec // on the public listener, by route
 
-	// Three series of requests.
+	// Three of the counters in the vector above.
 	boardRequests    prometheus.Counter // kept here, which saves the busiest route a lookup
 	fileRequests     prometheus.Counter // for any file of the page
-	unroutedRequests prometheus.Counter
+	unroutedRequests prometheus.Counter // for neither a route nor a file
 
 	adminCalls    map[string]prometheus.Counter // by result
 	reloads       map[string]prometheus.Counter // by kind of file

@@ -137,7 +137,8 @@ func (s *Server) checkRate(w http.ResponseWriter, r *http.Request) error {
 	case path == livezPath || path == readyzPath:
 		return nil
 	case isLiveFeed && r.Method == http.MethodGet && s.live.Has(path):
-		// Only a second that the feed has counts here, so that bad requests cannot use up the limit of a cache.
+		// Each path of the live feed names one second of changes. This limit counts only requests for seconds
+		// that exist. Otherwise, bad requests through a cache could use it up.
 		return s.clients.TakeSecond(w, r, s.sessions.Count())
 	case isLiveFeed || strings.HasPrefix(path, chunksPrefix):
 		return s.clients.TakeRead(w, r)

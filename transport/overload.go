@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// overloadRetryMs is the wait that a refused request is told. It is so long that no release of the page retries
-	// its placement, which would multiply the load.
+	// overloadRetryMs is how long a refused client is told to wait. After a shorter wait, some releases of the page
+	// might retry a placement by themselves, which would multiply the load.
 	overloadRetryMs = 10_000
 	// readAheadBytesMax is how much of a body is read before the gate. A request with more gives up its slot.
 	// The largest placement is a form of the 2017 API, and it must keep its slot.
@@ -57,7 +57,8 @@ func (a *admission) enter(r *http.Request) (leave func(), err error) {
 		return nil, problem.Refusal(board.CodeBusy, overloadRetryMs)
 	}
 	if !bodyComplete {
-		leave() // a slow client must not hold a slot. The caller's second call does nothing
+		// The rest of the body may come slowly, so the request runs without a slot. Calling leave twice is safe.
+		leave()
 	}
 	return leave, nil
 }

@@ -30,6 +30,8 @@ const (
 
 // publicRoutes returns the main table of the public listener. newPublicMux names the other tables.
 // In a path, {$} matches only the end.
+//
+// On a private board, route.Anyone needs a sign-in, and only the routes for route.Stranger are open to everybody.
 func (s *Server) publicRoutes() []route.Route {
 	return []route.Route{
 		// The board as it is now.

@@ -36,7 +36,7 @@ type Deps struct {
 	Watchers      func() int    // estimates how many pages poll the live feed
 	Poll          func() bool   // reports whether pages should poll instead of opening a websocket
 	PublicURL     func() string // returns the address of the board's page
-	CacheControl  func() string // returns that header for the public description of the API
+	CacheControl  func() string // returns the Cache-Control of the public OpenAPI document
 
 	Version  string // of the program
 	BasePath string // the prefix of all public paths, such as "/board"; may be empty
@@ -62,7 +62,7 @@ type ConfigResponse struct {
 	Protocol    int    `json:"protocol"`
 	Subprotocol string `json:"subprotocol"`
 	signin.Options
-	Whole          bool           `json:"whole"`
+	Whole          bool           `json:"whole"` // the board is small enough for clients to follow all of it
 	ChunkSize      int            `json:"chunk_size"`
 	Online         int            `json:"online"`
 	Watchers       int            `json:"watchers"` // estimated pages that poll; not part of Online

@@ -144,10 +144,11 @@ func (a *API) serveCompressedIndex(
 	w http.ResponseWriter, r *http.Request, version string, index *io.SectionReader,
 ) (served bool) {
 	read := func(context.Context) (slowcache.Response, error) {
-		body, err := io.ReadAll(io.NewSectionReader(index, 0, index.Size())) // this leaves the position of index
+		fromStart := io.NewSectionReader(index, 0, index.Size()) // the caller may still need to read index itself
+		body, err := io.ReadAll(fromStart)
 		return slowcache.Response{Body: body, Settled: true}, err
 	}
-	ctx := context.WithoutCancel(r.Context()) // the caller must not close the file before it has been read
+	ctx := context.WithoutCancel(r.Context()) // Get must wait for read, because the caller then closes the file
 	response, err := a.indexes.Get(ctx, version, read)
 	if err != nil {
 		return false

@@ -1,6 +1,8 @@
 // Package directory shows the listed groups to everybody: in a directory, and in the details of the tiles that
 // they have painted. For both, it compares the groups' templates with the board.
 //
+// A group is listed if its founder has put it into the directory.
+//
 // Begin with API.GetDirectory.
 package directory
 
@@ -31,11 +33,15 @@ const (
 	queueMax       = 32     // pages that may wait while one is computed; further requests get "busy"
 )
 
-// Groups knows the groups and their templates. Package people/groups describes the methods.
+// Groups knows the groups and their templates (package people/groups).
 type Groups interface {
+	// List returns the groups for which keep reports true.
 	List(ctx context.Context, keep func(*board.Group) bool) ([]board.GroupSummary, error)
+	// Known returns a group as this node has it now, or the zero Group.
 	Known(id board.GroupID) board.Group
+	// Versions returns the ID and version of the group that a user follows, and those of the group id.
 	Versions(user board.UserID, id board.GroupID) (followed, other board.GroupVersion)
+	// Picture returns the encoded picture of one of a group's templates.
 	Picture(ctx context.Context, id board.GroupID, picture string) (plain, gzipped []byte, err error)
 }
 

@@ -114,7 +114,7 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, subject string, 
 	if err != nil {
 		return err
 	}
-	// Public routes have no route.Caller, so even a moderator sees hidden placements only on the staff's routes.
+	// On the public routes, CallerOf returns nobody. So even a moderator sees hidden placements only on staff routes.
 	forStaff := route.CallerOf(r).Has(route.Moderator)
 	query.WithHidden = forStaff
 	if err := a.deps.Clients.TakeCost(r, Cost); err != nil {

@@ -2,7 +2,10 @@
 // It caches the responses, so that a crowd costs little more than one visitor.
 //
 // A rendition is one encoded form of the board, such as gzip or PNG, with its header values.
-// The overview is a small picture of the whole board.
+// The overview is a small picture of the whole board. The packed form has 4 or 8 bits for each tile's colour.
+//
+// The live feed (package live) has the changes of each second. The packed board and its chunks name the second
+// from which a page has to fetch that feed to catch up.
 //
 // Begin with API.GetBoard.
 package liveboard
@@ -33,7 +36,7 @@ type Feed interface {
 	BoardBody() (body []byte, tick uint64)
 	// ChunkImage returns the packed image of one chunk. ok is false while the board loads, and for chunks outside it.
 	ChunkImage(c board.ChunkID) (sequence uint64, width board.Width, image []byte, ok bool)
-	// Seconds returns the live feed's oldest second, and the open one, which will hold the next changes.
+	// Seconds returns the oldest second that the live feed keeps, and the open one: it will hold the next changes.
 	Seconds() (oldest, open int64)
 	// Epoch returns the board's epoch.
 	Epoch() uint64

@@ -42,7 +42,8 @@ func withEvent(head []byte, title, logoID string) []byte {
 }
 
 // GetManifest answers GET /api/v1/manifest.webmanifest with the page's manifest, with the event's title and icon.
-// Like the static manifest, it is two folders below the page, so the same relative URLs work in both.
+// It starts from the static manifest in assets/<hash>/. Both are two folders below the page, so relative URLs
+// of the page work in both.
 func (a *API) GetManifest(w http.ResponseWriter, _ *http.Request) error {
 	const pageFolder = "../../"
 	manifest := map[string]any{}

@@ -45,7 +45,7 @@ func (a *API) GetIndex(w http.ResponseWriter, r *http.Request) error {
 	poll := a.deps.Poll()
 	if !poll {
 		a.deps.Anonymous.Welcome(w, r)
-		a.deps.Cookies.SetHint(w, r)
+		a.deps.Cookies.SetHint(w, r) // a cookie that tells scripts that there is a session cookie
 	}
 	cacheControl := respond.CacheRevalidate
 	if poll && a.mayShareIndex(r) {

@@ -2,7 +2,8 @@
 // The public never sees what was rolled back or belongs to a hidden event; the staff gets unfiltered boards too.
 //
 // A past board is settled once no placement of its time can still arrive. Only a job, such as a rollback, can then
-// change it. The rule decides from the jobs which placements are public, and its version is part of each cache key.
+// change it. The rule (history.Rule) decides from the jobs which placements are public. Its version is part of the
+// cache keys of boards and heat maps. The span is the time from the first placement to the last.
 //
 // Begin with API.GetBoard.
 package past
@@ -79,7 +80,7 @@ type responseKey struct {
 	// Only for a board.
 	board  pastboard.Key
 	rule   int  // the version of the rule
-	unpack bool // the client does not take gzip
+	gunzip bool // the stored board is gzip, which the client does not take
 }
 
 // New returns an API.

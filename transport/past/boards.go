@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// StepMs is the grid of the times for which there are past boards. Whole seconds give caches more hits.
+// StepMs is the time between two public past boards: at_ms must be a multiple of it. That gives caches more hits.
 const StepMs = 1000
 
 // GetBoard answers GET /api/v1/past/{epoch}/board?at_ms=&rect=&shrink= with the packed board at a time.
@@ -51,16 +51,16 @@ func (a *API) serveBoard(w http.ResponseWriter, r *http.Request, format pastboar
 		return err
 	}
 
-	unpack := format.Gzipped() && !respond.AcceptsGzip(r)
+	gunzip := format.Gzipped() && !respond.AcceptsGzip(r)
 	info, isStored := a.stored.Find(key, rule)
-	if isStored && !unpack {
+	if isStored && !gunzip {
 		openFile := func() (io.ReadCloser, error) { return a.stored.Open(key, info) }
 		if err := writeBoard(w, r, format, info, openFile); err == nil {
 			return nil
 		}
 		// The file cannot be opened. Drawing the board replaces it.
 	}
-	return a.drawAndServe(w, r, responseKey{kind: "board", board: key, rule: rule, unpack: unpack})
+	return a.drawAndServe(w, r, responseKey{kind: "board", board: key, rule: rule, gunzip: gunzip})
 }
 
 // readBoardKey returns the board that the request's query asks for.
@@ -133,7 +133,7 @@ func (a *API) draw(ctx context.Context, key responseKey) (slowcache.Response, er
 		Hash:     drawn.Hash,
 		SkipGzip: true,
 	}
-	if key.unpack {
+	if key.gunzip {
 		response.Body, err = a.stored.Unpack(drawn.Body)
 	}
 	return response, err

@@ -14,13 +14,15 @@ import (
 
 // How many past boards a page needs at most, besides the first and the last. All pages ask for the same ones.
 const (
-	// filmTimesMax is for the page's film. Its boards fit into slowcache.EntriesMax, for a node without files.
+	// filmTimesMax is for the page's film. It is below slowcache.EntriesMax, so even a node that cannot store
+	// past boards as files can keep a whole film.
 	filmTimesMax = 16
 	// fineTimesMax is for the slider of the page's history, which stops at each time.
 	fineTimesMax = 64
 )
 
 // GetFilmTimes answers GET /api/v1/past/{epoch}/film?fine=1 with the times of the boards that make up a film.
+// With fine=1, it returns more times.
 func (a *API) GetFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	if err := a.checkEpoch(r); err != nil {
 		return err

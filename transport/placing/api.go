@@ -17,7 +17,8 @@ import (
 // Placer hands placements to the actors, and knows the turns and cooldowns of users.
 type Placer interface {
 	// PlaceWithCallback waits for the verdict: accepted or refused. The verdict is "charged" if a recorded placement
-	// takes over a second to reach the board, and "unknown" if ctx ends first. onTurn may be nil.
+	// takes over a second to reach the board, and "unknown" if ctx ends first.
+	// onTurn may be nil. It learns the placement's turn, and the time of the user's previous placement.
 	PlaceWithCallback(ctx context.Context, r board.PlaceRequest, onTurn ws.OnTurn) board.PlaceOutcome
 	// UserStatus returns a user's turn and remaining cooldown.
 	UserStatus(ctx context.Context, user board.UserID) (board.UserStatus, error)
@@ -28,10 +29,10 @@ type Deps struct {
 	Placer   Placer
 	Sessions *ws.Server
 
-	Identifier *auth.Identifier
-	Issuer     *auth.Issuer
-	Newcomers  *auth.Newcomers
-	Networks   *auth.Origins // records the networks that players come from
+	Identifier *auth.Identifier // finds out who a request comes from
+	Issuer     *auth.Issuer     // deletes invalid session cookies
+	Newcomers  *auth.Newcomers  // knows how long a new user waits before the first tile
+	Networks   *auth.Origins    // records the networks that players come from
 
 	// RefusesPlacements reports whether the node is stopping, and no other node can take placements.
 	RefusesPlacements func() bool

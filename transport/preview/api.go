@@ -2,6 +2,7 @@
 // A link leads to the whole board, to a group, or to a spot.
 //
 // A spot is a tile with a zoom, as in "?at=70,30,24". A zoom is the side of a tile in pixels.
+// Previews show only what players see (Settings.Shown): the area that the host has opened, or else the whole board.
 //
 // Begin with API.Tags.
 package preview

@@ -59,7 +59,8 @@ func (a *API) GetSpot(w http.ResponseWriter, r *http.Request) error {
 	return a.serve(w, r, func(context.Context) ([]byte, error) { return a.drawAround(at, zoom, fullHeight) })
 }
 
-// GetWholeBoard answers GET /api/v1/preview.png with a small board, or the open area of a board, enlarged.
+// GetWholeBoard answers GET /api/v1/preview.png with an enlarged picture of what players see.
+// Links use it if the overview does not fit: see wholeBoardImagePath.
 func (a *API) GetWholeBoard(w http.ResponseWriter, r *http.Request) error {
 	settings := a.deps.Settings().Settings
 	shown := settings.Shown()

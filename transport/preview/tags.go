@@ -53,7 +53,7 @@ func (a *API) Tags(r *http.Request, settings *board.Settings) string {
 }
 
 // wholeBoardImagePath returns the path of the picture for a link to the whole board.
-// That is the overview, unless it is too small, or has parts that are not open yet.
+// That is the overview (the board's usual small picture), unless it is too small or has parts that are not open yet.
 func wholeBoardImagePath(settings *board.Settings) string {
 	shrink := picture.WholeBoard(settings, picture.OverviewPixelsMax).Shrink
 	tooSmall := settings.Width/shrink < widthMin || settings.Height/shrink < heightMin

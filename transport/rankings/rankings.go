@@ -23,7 +23,8 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// queueMax is how many top lists may wait to be encoded. Each change of a name asks for a new one. More get 503.
+// queueMax is how many encodings of the top lists may wait. Further requests get 503.
+// There can be several, because the lists are encoded again after each change of a name.
 const queueMax = 64
 
 // Source counts the tiles of players and groups. Its answers have the IDs of users, not their names.

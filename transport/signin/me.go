@@ -12,7 +12,7 @@ import (
 
 // Me is the answer to GET /api/v1/me.
 type Me struct {
-	// User is the short form of the caller's name. It is empty if they are not signed in.
+	// User is the caller's name, cut to board.UserBytesMax bytes. It is empty if they are not signed in.
 	User board.UserID `json:"user"`
 	// DisplayName is the whole name, if User is only its beginning.
 	DisplayName board.Name  `json:"display_name,omitempty"`
@@ -36,7 +36,7 @@ func (a *API) GetMe(w http.ResponseWriter, r *http.Request) error {
 	if who.User == "" {
 		return httpjson.Write(w, http.StatusOK, Me{})
 	}
-	a.deps.Auth.Cookies.SetHint(w, r)
+	a.deps.Auth.Cookies.SetHint(w, r) // a cookie that tells scripts that there is a session cookie
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()
 	status, err := a.deps.UserStatus(ctx, who.User)

@@ -48,16 +48,17 @@ func (n Namer) List(list *board.UserList) {
 // By replaces the ID in a field that says who has made a change. An operator's free text there stays as it is.
 func (n Namer) By(by *string) { n.User((*board.UserID)(by)) }
 
-// Painter replaces the ID in a placement that everybody may see. It sets long to the whole name, if that is longer.
+// Painter replaces the ID in a placement that everybody may see. user gets the short form of the name.
+// displayName gets the whole name if that is longer, or else "".
 // It hides which moderator has painted a tile, so that trolls cannot single them out.
 // Released clients expect some name there, so all moderators get board.ModeratorName.
-func (n Namer) Painter(kind string, user *board.UserID, long *board.Name) {
+func (n Namer) Painter(kind string, user *board.UserID, displayName *board.Name) {
 	name := board.Name(board.ModeratorName)
 	if *user == "" || ByPlayer(kind) {
 		name = n(*user)
 	}
 	*user = name.Short()
-	*long = name.Long()
+	*displayName = name.Long()
 }
 
 // ByPlayer reports whether a placement of this kind is a player's own.
@@ -119,7 +120,7 @@ func (n Namer) Settings(s *board.SettingsRecord) {
 	s.Plan = n.Plan(s.Plan)
 }
 
-// Plan returns a copy of a plan, with names.
+// Plan returns a copy of the planned changes of the settings, with names.
 func (n Namer) Plan(plan []board.PlannedChange) []board.PlannedChange {
 	plan = slices.Clone(plan)
 	Each(plan, func(change *board.PlannedChange) { n.By(&change.By) })

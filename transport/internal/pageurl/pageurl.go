@@ -67,7 +67,8 @@ func (b *Builder) ForGuests(r *http.Request) string {
 }
 
 // GuestAddresses returns the page's addresses in this machine's networks, the most likely one first.
-// There are none if the page has a name or is behind another machine, or if the node listens only on loopback.
+// There are none if an address is configured, if the node listens only on loopback, or if r has used a host
+// that is neither localhost nor an IP address of this machine.
 func (b *Builder) GuestAddresses(r *http.Request) []admin.GuestAddress {
 	listenIP := limit.AddressOf(b.ListenAddr())
 	if b.Configured != "" || listenIP.IsLoopback() {
