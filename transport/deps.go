@@ -116,5 +116,5 @@ func (d *Deps) complete() bool {
 		d.History != nil && d.Past != nil && d.Archive != nil && d.Events != nil &&
 		d.ClusterInfo != nil && d.Names != nil && d.Networks != nil && d.Groups != nil &&
 		d.Maintenance != nil && d.Moderation != nil && d.Workers != nil && d.Log != nil &&
-		d.Metrics != nil
+		d.Metrics != nil && d.Captchas != nil
 }

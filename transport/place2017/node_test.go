@@ -57,7 +57,8 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		Sessions: system.Sessions, Placer: system.Sessions, Board: system.Reader, History: system.Reader, Events: system.Reader,
 		Admin: system.Operator, ClusterInfo: system.Operator, Maintenance: struct{ operate.Maintenance }{},
 		Names: inner.People, Networks: inner.Networks, Groups: inner.Groups, Moderation: inner.Moderation,
-		Past: inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
+		Captchas: inner.Captchas,
+		Past:     inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
 		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
 			legacy.Key = cfg.SessionKey
