@@ -17,7 +17,7 @@ export { checkGate as gate } from "./gate.ts";
 
 addTexts(texts);
 
-/** Why signing in at a provider can fail (transport/auth/accounts.go). */
+/** Why signing in at a provider can fail (transport/auth/accounts/outcome.go). */
 const FAILURES = ["denied", "expired", "away", "busy", "limited", "revoked", "outsider", "new"];
 
 /** Opens the dialog, or acts on the fragment of a sign-in link. */
