@@ -2,10 +2,10 @@ package groups
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
@@ -18,7 +18,8 @@ type Carried struct {
 
 // CarryDecisions copies the staff's decisions from a newer board to a restored one. Each keeps its author and time.
 // It can be interrupted and called again. It skips what it cannot read, and calls unreadable.
-func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (c Carried, _ error) {
+func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (Carried, error) {
+	var c Carried
 	replaced, err := readDecisions(ctx, from)
 	if err != nil {
 		unreadable(err)
@@ -39,7 +40,7 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unrea
 		if known[e.Attempt] {
 			continue
 		}
-		err := s.submit(ctx, journal.Urgent, func(st *state) (*event, error) { return st.decideCarried(e) })
+		err := s.submit(ctx, journal.Urgent, func(st *state) (*event.Event, error) { return st.decideCarried(e) })
 		switch {
 		case err == nil:
 			c.Copied++
@@ -56,29 +57,32 @@ var errNotConcerned = errors.New("the decision does not concern this board")
 
 // decideCarried returns another board's decision, or errNotConcerned if its group is missing or removed here.
 // Version 0.3.0 takes any event about a removed group for damage.
-func (st *state) decideCarried(e *event) (*event, error) {
+func (st *state) decideCarried(e *event.Event) (*event.Event, error) {
 	g := st.all[e.Group]
-	if g == nil || e.Kind != kindRestored && g.view.removal.value && g.removals.newest().value {
+	if g == nil {
 		return nil, errNotConcerned
 	}
-	if e.HandedBy != "" { // the other editors are those of this board
-		e.Editors = g.withRoomFor(e.User).editorsLedBy(e.User)
+	removed := g.view.removal.value && g.removals.newest().value // both with and without what moderation hides
+	_, restores := e.Body.(event.Restored)
+	if removed && !restores {
+		return nil, errNotConcerned
+	}
+	if handover, ok := e.Body.(event.HandedOver); ok { // the other editors are those of this board
+		handover.Editors = g.withRoomFor(handover.Founder).editorsLedBy(handover.Founder)
+		e.Body = handover
 	}
 	return e, nil
 }
 
 // readDecisions returns the events that the staff has made. After an error it returns those read so far.
-func readDecisions(ctx context.Context, st store.Journals) (decisions []*event, _ error) {
-	for stored, err := range st.Journal(ctx, store.Groups(), 1) {
-		var e event
-		if err == nil {
-			err = json.Unmarshal(stored.Value, &e)
-		}
+func readDecisions(ctx context.Context, st store.Journals) ([]*event.Event, error) {
+	var decisions []*event.Event
+	for e, err := range readEvents(ctx, st, 1) {
 		if err != nil {
 			return decisions, fmt.Errorf("groups: read: %w", err)
 		}
-		if e.staff() != "" {
-			decisions = append(decisions, &e)
+		if e.Staff().By != "" {
+			decisions = append(decisions, e.Event)
 		}
 	}
 	return decisions, nil

@@ -2,12 +2,11 @@ package groups
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
-	"github.com/placed-board/placed/store"
 )
 
 // After an event's closing, players cannot change how its groups have ranked (ADR 0033).
@@ -22,12 +21,14 @@ type CurrentEvent interface {
 var errInResult = refused("the event has closed, and this group is part of its result. " +
 	"Try again when the board reopens or the next event starts, or ask a moderator")
 
-// EventHasClosed reports whether the event is over. A board that is frozen because it has not opened yet has not closed.
+// EventHasClosed reports whether the event is over.
+// A board that is frozen because it has not opened yet has not closed.
 func (s *Service) EventHasClosed(ctx context.Context) (bool, error) {
 	closing, err := s.closing(ctx)
 	return closing != nil, err
 }
 
+// closing returns the settings that have closed the event, or nil if it has not closed.
 func (s *Service) closing(ctx context.Context) (*board.SettingsRecord, error) {
 	if s.cfg.Event == nil {
 		return nil, nil
@@ -35,19 +36,23 @@ func (s *Service) closing(ctx context.Context) (*board.SettingsRecord, error) {
 	return s.cfg.Event.Closing(ctx)
 }
 
-// submitUnlessInResult submits a player's change that would rename or dissolve a group. It refuses one that is part of a result.
-// Accepting it, and keeping the old group in the result, would leave a name there that moderators cannot reach.
-func (s *Service) submitUnlessInResult(ctx context.Context, decide func(*state) (*event, error)) error {
+// submitUnlessInResult submits a player's change that would rename or dissolve a group.
+// It refuses the change if the group is part of a result. Accepting it, and keeping the old group in the result,
+// would leave a name there that moderators cannot reach.
+func (s *Service) submitUnlessInResult(ctx context.Context, decide decideFunc) error {
 	closing, err := s.closing(ctx)
 	if err != nil {
 		return err
 	}
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) {
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
 		e, err := decide(st)
-		if err == nil && e != nil && closing != nil && st.groups[e.Group].foundedMs <= closing.AtMs {
+		if err != nil || e == nil {
+			return nil, err
+		}
+		if closing != nil && st.groups[e.Group].foundedMs <= closing.AtMs {
 			return nil, errInResult
 		}
-		return e, err
+		return e, nil
 	})
 }
 
@@ -73,29 +78,36 @@ func (s *Service) EachRanked(ctx context.Context, closedMs int64, f func(board.G
 	return nil
 }
 
-// EachFollow visits the journal's records from a version on. It stops at the first one after closedMs, unless that is 0.
-// follows has the new group of each user, or "" for none. The followers of a dissolved group get no such record.
+// EachFollow visits the journal's events from a version on. It stops at the first one after closedMs, unless that is 0.
+// follows has the new group of each user, or "" for none. The followers of a dissolved group get no such event.
 func (s *Service) EachFollow(
 	ctx context.Context, from uint64, closedMs int64,
 	visit func(version uint64, atMs int64, follows map[board.UserID]board.GroupID) error,
 ) error {
-	for stored, err := range s.cfg.Store.Journal(ctx, store.Groups(), from) {
-		var e event
-		if err == nil {
-			err = json.Unmarshal(stored.Value, &e)
-		}
+	for e, err := range readEvents(ctx, s.cfg.Store, from) {
 		if err != nil {
 			return fmt.Errorf("groups: read who follows whom: %w", err)
 		}
 		if closedMs != 0 && e.AtMs > closedMs {
 			break
 		}
-		if e.Kind == kindFounded || e.Kind == kindErased { // an erasure has no group
-			e.Follows = map[board.UserID]board.GroupID{e.User: e.Group}
-		}
-		if err := visit(stored.Version, e.AtMs, e.Follows); err != nil {
+		if err := visit(e.version, e.AtMs, followsOf(e.Event)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// followsOf returns the users whose group an event changes, each with their new group, or "" for none.
+func followsOf(e *event.Event) map[board.UserID]board.GroupID {
+	switch body := e.Body.(type) {
+	case event.Followed:
+		return body.Follows
+	case event.Founded:
+		return map[board.UserID]board.GroupID{body.User: e.Group}
+	case event.Erased:
+		return map[board.UserID]board.GroupID{body.User: ""}
+	default:
+		return nil
+	}
 }

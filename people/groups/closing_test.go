@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -134,7 +135,7 @@ func TestQuotasStartAnewWithEachEvent(t *testing.T) {
 			edit := board.TemplateEdit{Picture: &board.Picture{Width: 1, Height: 1, Tiles: []byte{0}, Palette: []uint32{0xffffff}}}
 			return s.PutTemplate(ctx, id, "ann", "a", edit, new(board.DefaultSettings()))
 		}
-		h.ok(s.journal.Submit(ctx, 0, func() (*event, error) { return &event{Kind: kindUpload, Group: id, Bytes: pictureBytesMax}, nil }))
+		h.ok(s.journal.Submit(ctx, 0, func() (*event.Event, error) { return event.New(id, event.Uploaded{Bytes: pictureBytesMax}), nil }))
 		if err := upload(); !errors.Is(err, board.ErrRefused) {
 			t.Errorf("an upload beyond the quota got %v", err)
 		}

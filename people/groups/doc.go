@@ -1,12 +1,14 @@
-// Package groups keeps the groups of players: their editors, their templates and their followers (docs/groups.md, ADR 0032).
+// Package groups keeps the groups of players: their editors, their templates and their followers (docs/groups.md,
+// ADR 0032). Every change is an event in the journal store.Groups, which each node applies to a state in its memory.
 //
-// Every change is an event in the journal store.Groups. Each node applies that journal to a state in its memory, and hears of other nodes'
-// events within a second. The state decides whether a change is allowed; it does no I/O and reads no clock. Pictures are blobs.
+// A node hears of other nodes' events within a second. The state decides whether a change is allowed; it does no I/O
+// and reads no clock. Pictures are blobs. Reservations of tiles are not stored: one node keeps them in memory.
 //
-// Names and templates have authors, and earlier versions (history.go). The journal of people says whose work is hidden,
-// and who is no longer an editor (editors.go).
+// Names and templates have authors, and earlier versions, called revisions (history.go). Moderation, which is package
+// bans, says whose work is hidden, and who is no longer an editor (editors.go).
+// A group is shown unless the staff has removed it, or moderation hides all that players have put into it.
 //
-// Reservations are not stored. One node keeps them in memory.
+// "The current event" and "the next event" mean periods of play on the board, and not events of the journal.
 //
 // Begin with state.apply, then read Service.
 package groups

@@ -4,9 +4,10 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 )
 
-// A removal ends the places that its players have among a group's editors, however long they have had them.
+// The players of a removal stop being editors, however long they have been editors.
 // No event says so: the group keeps them in its list, and readers and decisions leave them out. So an undo brings them
 // back. If an editor has taken over meanwhile, the former founder returns as an ordinary editor.
 
@@ -22,7 +23,7 @@ func (t team) isFounder(user board.UserID) bool { return t.led && t.editors[0] =
 
 // mayLead reports whether a user may make the changes that only a founder may make.
 func (t team) mayLead(user board.UserID) bool {
-	return t.isFounder(user) || !t.led && t.isEditor(user)
+	return t.isFounder(user) || (!t.led && t.isEditor(user))
 }
 
 // editorsLedBy returns the editors with a user in the founder's place.
@@ -45,19 +46,22 @@ func (st *state) activeTeam(g *group) team {
 	return team{editors: editors, led: len(editors) > 0 && g.stored.isFounder(editors[0])}
 }
 
-// setEditors applies an event of kindEditors or kindFounded.
-func (g *group) setEditors(e *event, editors []board.UserID) {
+// setEditors applies a change of the editors.
+func (g *group) setEditors(set event.EditorsSet, atMs int64) {
 	sinceMs := map[board.UserID]int64{}
-	for _, user := range editors {
-		sinceMs[user] = e.AtMs
-		if g.stored.isEditor(user) && user != e.Appointed {
+	for _, user := range set.Editors {
+		sinceMs[user] = atMs
+		if g.stored.isEditor(user) && user != set.Appointed {
 			sinceMs[user] = g.editorSinceMs[user]
 		}
 		g.addAuthor(user) // their removal changes the group's version
 	}
-	// Nobody becomes the founder through somebody else's change. In 0.3.0, only the founder could add an editor.
-	takesOver := editors[0] == e.User || e.User == "" && len(editors) > len(g.stored.editors)
-	g.stored = team{editors: editors, led: takesOver || g.stored.isFounder(editors[0])}
+	// Nobody becomes the founder through somebody else's change.
+	// 0.3.0 did not store whose change it was, but only the founder could add an editor.
+	first := set.Editors[0]
+	addsEditor := len(set.Editors) > len(g.stored.editors)
+	madeByFirst := set.User == first || (set.User == "" && addsEditor)
+	g.stored = team{editors: set.Editors, led: madeByFirst || g.stored.isFounder(first)}
 	g.editorSinceMs = sinceMs
 }
 
@@ -75,13 +79,19 @@ func (g *group) withRoomFor(user board.UserID) team {
 	if len(editors) < board.GroupEditorsMax || g.stored.isEditor(user) {
 		return g.stored
 	}
-	removed := slices.IndexFunc(editors, func(editor board.UserID) bool { return !g.active.isEditor(editor) })
-	return team{editors: without(editors, editors[max(removed, 0)])}
+	leaving := editors[0]
+	for _, editor := range editors {
+		if !g.active.isEditor(editor) {
+			leaving = editor
+			break
+		}
+	}
+	return team{editors: without(editors, leaving)}
 }
 
-// decideHandOver completes the event by which the staff makes an editor or a follower the founder.
+// decideHandOver returns the event by which the staff makes an editor or a follower the founder.
 // The previous founder stays an editor, if the group has room.
-func (st *state) decideHandOver(g *group, d board.GroupDecision) (*event, error) {
+func (st *state) decideHandOver(g *group, d board.GroupDecision) (*event.Event, error) {
 	switch {
 	case g.active.isFounder(d.Founder):
 		return nil, nil
@@ -90,8 +100,14 @@ func (st *state) decideHandOver(g *group, d board.GroupDecision) (*event, error)
 	case !g.stored.isEditor(d.Founder) && st.following[d.Founder] != g:
 		return nil, refused("that player neither edits nor follows the group. Ask them to follow it first")
 	}
-	return &event{
-		Kind: kindEditors, Group: g.ID, User: d.Founder, Appointed: d.Founder, HandedBy: d.By, Why: d.Why,
+	return event.New(g.ID, event.HandedOver{
+		Staff:   event.Staff{By: d.By, Why: d.Why},
+		Founder: d.Founder,
 		Editors: g.withRoomFor(d.Founder).editorsLedBy(d.Founder),
-	}, nil
+	}), nil
+}
+
+// without returns a copy of a list that lacks one user.
+func without(users []board.UserID, user board.UserID) []board.UserID {
+	return slices.DeleteFunc(slices.Clone(users), func(u board.UserID) bool { return u == user })
 }

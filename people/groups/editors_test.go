@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -13,7 +14,7 @@ import (
 // afterAll begins a removal's period that hides nothing.
 const afterAll = 1000
 
-func (c core) handOver(user board.UserID) (*event, error) {
+func (c core) handOver(user board.UserID) (*event.Event, error) {
 	return c.decideForStaff(board.GroupDecision{Kind: board.GroupHandedOver, Group: red, Founder: user, By: "host"})
 }
 
@@ -27,10 +28,10 @@ func (c core) appoint(by board.UserID, users ...board.UserID) {
 }
 
 func TestARemovedFoundersGroupPassesToAnEditor(t *testing.T) {
-	for name, agree := range map[string]func(core) (*event, error){
-		"taking over": func(c core) (*event, error) { return c.decideTakeOver(red, "bob") },
-		"renaming":    func(c core) (*event, error) { return c.decideRename(red, "bob", "Green") },
-		"listing":     func(c core) (*event, error) { return c.decideListed(red, "bob", true) },
+	for name, agree := range map[string]func(core) (*event.Event, error){
+		"taking over": func(c core) (*event.Event, error) { return c.decideTakeOver(red, "bob") },
+		"renaming":    func(c core) (*event.Event, error) { return c.decideRename(red, "bob", "Green") },
+		"listing":     func(c core) (*event.Event, error) { return c.decideListed(red, "bob", true) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCore(t)
@@ -104,13 +105,13 @@ func TestOlderReleasesReadAHandoverAsATakeover(t *testing.T) {
 		t.Fatal(err)
 	}
 	var older struct {
-		Kind     kind
+		Kind     string
 		User, By string
 		Editors  []string
 	}
 	stored, _ := encode(e)
 	err = json.Unmarshal(stored, &older)
-	if err != nil || older.Kind != kindEditors || older.By != "" || older.User != older.Editors[0] {
+	if err != nil || older.Kind != "editors" || older.By != "" || older.User != older.Editors[0] {
 		t.Errorf("they read %s as %+v, %v", stored, older, err)
 	}
 }
@@ -125,7 +126,7 @@ func TestARestoreKeepsAHandover(t *testing.T) {
 	}
 	replaced, restored := openNode(t, mem.NewData(), fixedPeople{}, nil), openNode(t, mem.NewData(), fixedPeople{}, nil)
 	for _, s := range []*Service{replaced, restored} {
-		must(s.submit(t.Context(), journal.Ordinary, func(st *state) (*event, error) {
+		must(s.submit(t.Context(), journal.Ordinary, func(st *state) (*event.Event, error) {
 			e, _, err := st.decideFound(red, "ann", "Red")
 			return e, err
 		}))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
@@ -17,73 +18,96 @@ func (s *Service) Found(ctx context.Context, user board.UserID, name board.Name)
 	if err := s.cfg.Level.UseFeature(ctx, feature.Groups); err != nil {
 		return "", err
 	}
-	random := board.GroupID(strings.ToLower(rand.Text()[:board.GroupIDChars]))
+	newID := board.GroupID(strings.ToLower(rand.Text()[:board.GroupIDChars]))
 	var id board.GroupID
-	err := s.submit(ctx, journal.Ordinary, func(st *state) (e *event, err error) {
-		e, id, err = st.decideFound(random, user, name)
+	err := s.submit(ctx, journal.Ordinary, func(st *state) (e *event.Event, err error) {
+		e, id, err = st.decideFound(newID, user, name)
 		return e, err
 	})
 	if err != nil {
-		return "", err // the decision may still be running
+		return "", err // id must not be read, because the decision may still be running
 	}
 	return id, nil
 }
 
 // Rename lets the founder rename a group. The error wraps board.ErrNameTaken as in Found.
 func (s *Service) Rename(ctx context.Context, id board.GroupID, user board.UserID, name board.Name) error {
-	return s.submitUnlessInResult(ctx, func(st *state) (*event, error) { return st.decideRename(id, user, name) })
+	return s.submitUnlessInResult(ctx, func(st *state) (*event.Event, error) {
+		return st.decideRename(id, user, name)
+	})
 }
 
 // SetListed lets the founder put a group into the directory, or take it out. The error may wrap feature.ErrWaiting.
 func (s *Service) SetListed(ctx context.Context, id board.GroupID, user board.UserID, listed bool) error {
-	decide := func(st *state) (*event, error) { return st.decideListed(id, user, listed) }
+	decide := func(st *state) (*event.Event, error) { return st.decideListed(id, user, listed) }
 	return s.submitWithFeature(ctx, feature.ListedGroups, journal.Ordinary, decide)
 }
 
 // AddEditor lets the founder make a follower an editor.
 func (s *Service) AddEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideAddEditor(id, user, editor) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
+		return st.decideAddEditor(id, user, editor)
+	})
 }
 
 // RemoveEditor lets the founder remove an editor, or an editor resign. If the founder resigns, the group has none.
 func (s *Service) RemoveEditor(ctx context.Context, id board.GroupID, user, editor board.UserID) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideRemoveEditor(id, user, editor) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
+		return st.decideRemoveEditor(id, user, editor)
+	})
 }
 
 // TakeOver lets an editor become the founder of a group that has none.
 func (s *Service) TakeOver(ctx context.Context, id board.GroupID, user board.UserID) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideTakeOver(id, user) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
+		return st.decideTakeOver(id, user)
+	})
 }
 
 // Dissolve lets the founder remove a group for good.
 func (s *Service) Dissolve(ctx context.Context, id board.GroupID, user board.UserID) error {
-	return s.submitUnlessInResult(ctx, func(st *state) (*event, error) { return st.decideDissolve(id, user) })
+	return s.submitUnlessInResult(ctx, func(st *state) (*event.Event, error) {
+		return st.decideDissolve(id, user)
+	})
 }
 
-// PutTemplate lets an editor add or change a template. The error may be board.ErrEditConflict, or wrap board.ErrTemplate.
-func (s *Service) PutTemplate(ctx context.Context, id board.GroupID, user board.UserID, template string, edit board.TemplateEdit, settings *board.Settings) error {
+// PutTemplate lets an editor add or change a template.
+// The error may be board.ErrEditConflict, or wrap board.ErrTemplate.
+func (s *Service) PutTemplate(
+	ctx context.Context, id board.GroupID, user board.UserID,
+	template string, edit board.TemplateEdit, settings *board.Settings,
+) error {
 	if err := edit.Validate(template, settings.Palette); err != nil {
 		return err
 	}
-	t, bounds := board.Template{ID: template, Version: edit.Version, Title: edit.Title, Rect: board.Rect{X: edit.X, Y: edit.Y}}, settings.Bounds()
+	bounds := settings.Bounds()
+	t := board.Template{ID: template, Version: edit.Version, Title: edit.Title, Rect: board.Rect{X: edit.X, Y: edit.Y}}
 	if edit.Picture != nil {
 		s.renewQuotas(ctx)
 		blob := compress(edit.Picture.Encode())
-		t.Picture, t.Width, t.Height = store.BlobID(blob), edit.Picture.Width, edit.Picture.Height
-		err := s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideUpload(id, user, t, bounds, len(blob)) })
-		if err == nil {
-			_, err = store.PutBlob(ctx, s.cfg.Store, blob)
-		}
+		t.Picture = store.BlobID(blob)
+		t.Width, t.Height = edit.Picture.Width, edit.Picture.Height
+		err := s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
+			return st.decideUpload(id, user, t, bounds, len(blob))
+		})
 		if err != nil {
 			return err
 		}
+		if _, err := store.PutBlob(ctx, s.cfg.Store, blob); err != nil {
+			return err
+		}
 	}
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) { return st.decideTemplate(id, user, t, bounds) })
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
+		return st.decideTemplate(id, user, t, bounds)
+	})
 }
 
-// DeleteTemplate lets an editor delete a template. The error is board.ErrEditConflict if the template has another version.
-func (s *Service) DeleteTemplate(ctx context.Context, id board.GroupID, user board.UserID, template string, version uint64) error {
-	return s.submit(ctx, journal.Ordinary, func(st *state) (*event, error) {
+// DeleteTemplate lets an editor delete a template.
+// The error is board.ErrEditConflict if the template has another version.
+func (s *Service) DeleteTemplate(
+	ctx context.Context, id board.GroupID, user board.UserID, template string, version uint64,
+) error {
+	return s.submit(ctx, journal.Ordinary, func(st *state) (*event.Event, error) {
 		return st.decideDeleteTemplate(id, user, board.Template{ID: template, Version: version})
 	})
 }

@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 )
 
-// A group keeps the earlier versions of its name and of each template, with their authors. Readers see the newest version
-// that moderation does not hide. So a removal reverts a troll's edits without any event, and its undo brings them back.
+// A group keeps the earlier versions of its name and of each template, with their authors.
+// Readers see the newest version that moderation does not hide.
+// So a removal reverts a troll's edits without any event, and its undo brings them back.
 
 // Bounds of what a group remembers.
 const (
@@ -56,7 +58,12 @@ func (j judge) hides(m mark) bool {
 	if m.staff != "" {
 		return j.reversed(m.staff, m.atMs)
 	}
-	return !slices.ContainsFunc(m.players, func(user board.UserID) bool { return !j.removed(user, m.atMs) })
+	for _, player := range m.players {
+		if !j.removed(player, m.atMs) {
+			return false
+		}
+	}
+	return true
 }
 
 // revision is a value that somebody has set.
@@ -68,8 +75,9 @@ type revision[T any] struct {
 // history has the revisions of one value, oldest first.
 type history[T any] []revision[T]
 
+// add appends a revision. An author who has revisionsMax already loses their second oldest.
 func (h *history[T]) add(m mark, value T) {
-	var own []int
+	var own []int // positions
 	for i, r := range *h {
 		if r.author() == m.author() {
 			own = append(own, i)
@@ -78,7 +86,7 @@ func (h *history[T]) add(m mark, value T) {
 	if len(own) == revisionsMax {
 		*h = slices.Delete(*h, own[1], own[1]+1)
 	}
-	*h = append(*h, revision[T]{m, value})
+	*h = append(*h, revision[T]{mark: m, value: value})
 }
 
 // current returns the newest revision that is not hidden, or else the zero value.
@@ -94,7 +102,8 @@ func (h history[T]) current(j judge) revision[T] {
 // newest returns the newest revision, even if it is hidden. The history must not be empty.
 func (h history[T]) newest() revision[T] { return h[len(h)-1] }
 
-// authored is a template with the changes that gave it its picture and its title. Moving it makes nobody their author.
+// authored is a template with the changes that gave it its picture and its title.
+// Moving it makes nobody their author.
 type authored struct {
 	board.Template
 	pictureBy, titleBy mark
@@ -112,7 +121,11 @@ type templateHistory struct {
 // current returns the newest revision that contains nothing hidden. It returns a deletion if there is none.
 func (h *templateHistory) current(j judge) authored {
 	for _, r := range slices.Backward(h.revisions) {
-		if t := r.value; !j.hides(r.mark) && (t.deleted() || !j.hides(t.pictureBy) && !j.hides(t.titleBy)) {
+		t := r.value
+		if j.hides(r.mark) {
+			continue
+		}
+		if t.deleted() || (!j.hides(t.pictureBy) && !j.hides(t.titleBy)) {
 			return t
 		}
 	}
@@ -122,19 +135,20 @@ func (h *templateHistory) current(j judge) authored {
 func (h *templateHistory) deleted() bool { return h.revisions.newest().value.deleted() }
 
 // base returns the revision that an event's editor has read, or a deletion for a new template.
-func (h *templateHistory) base(e *event) authored {
+func (h *templateHistory) base(put event.TemplatePut) authored {
 	for _, r := range slices.Backward(h.revisions) {
-		if e.User == "" || r.value.Version == e.Base { // version 0.3.0 stored neither, and hid nothing
+		if put.User == "" || r.value.Version == put.Base { // version 0.3.0 stored neither, and hid nothing
 			return r.value
 		}
 	}
 	return authored{}
 }
 
-// putTemplate applies an event of kindTemplate.
-func (g *group) putTemplate(e *event, by mark) {
-	h := g.historyOf(e.Template.ID)
-	t, base := authored{e.Template, by, by}, h.base(e)
+// putTemplate adds a revision of a template. What the editor has not changed keeps its author.
+func (g *group) putTemplate(put event.TemplatePut, by mark) {
+	h := g.historyOf(put.Template.ID)
+	base := h.base(put)
+	t := authored{Template: put.Template, pictureBy: by, titleBy: by}
 	if base.deleted() {
 		g.moveToEnd(h)
 	}
@@ -147,18 +161,20 @@ func (g *group) putTemplate(e *event, by mark) {
 	h.revisions.add(by, t)
 }
 
-// deleteTemplate applies an event of kindDeleted. It forgets a template that nobody else has worked on.
+// deleteTemplate adds a deletion to a template's revisions. It forgets a template that nobody else has worked on.
 func (g *group) deleteTemplate(id string, by mark) {
 	h := g.historyOf(id)
 	h.revisions.add(by, authored{})
-	if !slices.ContainsFunc(h.revisions, func(r revision[authored]) bool { return r.author() != by.author() }) {
+	byOther := func(r revision[authored]) bool { return r.author() != by.author() }
+	if !slices.ContainsFunc(h.revisions, byOther) {
 		g.forget(h)
 	}
 	deleted := slices.DeleteFunc(slices.Clone(g.templates), func(h *templateHistory) bool { return !h.deleted() })
 	if len(deleted) > deletedMax {
-		g.forget(slices.MinFunc(deleted, func(a, b *templateHistory) int {
+		oldest := slices.MinFunc(deleted, func(a, b *templateHistory) int {
 			return cmp.Compare(a.revisions.newest().edit, b.revisions.newest().edit)
-		}))
+		})
+		g.forget(oldest)
 	}
 }
 
@@ -195,11 +211,14 @@ func (g *group) viewBy(j judge) view {
 	}
 	for _, h := range g.templates {
 		// Templates that come back can exceed the limit. The newest then wait until there is room.
-		if t := h.current(j); !t.deleted() && len(v.templates) < board.GroupTemplatesMax {
+		t := h.current(j)
+		if !t.deleted() && len(v.templates) < board.GroupTemplatesMax {
 			v.templates = append(v.templates, t)
 		}
 	}
-	namedByPlayer := slices.ContainsFunc(g.names, func(r revision[board.Name]) bool { return r.staff == "" && !j.hides(r.mark) })
+	namedByPlayer := slices.ContainsFunc(g.names, func(r revision[board.Name]) bool {
+		return r.staff == "" && !j.hides(r.mark)
+	})
 	v.shown = !v.removal.value && (namedByPlayer || len(v.templates) > 0)
 	return v
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 )
 
 // fakeModeration hides all that some authors have made since a time.
@@ -52,7 +53,7 @@ func (c core) put(user board.UserID, id, title, picture string, x int) {
 	c.must(c.decideTemplate(red, user, t, bounds))
 }
 
-func (c core) staff(kind board.GroupDecisionKind, id board.GroupID) (*event, error) {
+func (c core) staff(kind board.GroupDecisionKind, id board.GroupID) (*event.Event, error) {
 	return c.decideForStaff(board.GroupDecision{Kind: kind, Group: id, Name: "Plain", Template: "a", By: "mod"})
 }
 
@@ -145,7 +146,7 @@ func TestARemovalHidesATrollsOwnGroup(t *testing.T) {
 func TestARemovalKeepsWhatIsOlderThanItsPeriod(t *testing.T) {
 	c := newCore(t)
 	for i := range 3 * revisionsMax {
-		c.must(&event{Kind: kindRenamed, Group: red, User: "ann", Name: board.Name(fmt.Sprint("Rude ", i)), AtMs: 10}, nil)
+		c.must(&event.Event{Group: red, Body: event.Renamed{User: "ann", Name: board.Name(fmt.Sprint("Rude ", i))}, AtMs: 10}, nil)
 	}
 	c.hide(10, "ann")
 	c.wantShown("Red")
@@ -176,7 +177,7 @@ func TestDecisionsOfTheStaffCanBeReversed(t *testing.T) {
 	c.wantShown("Plain")
 	c.wantBlamed("text", "", "")
 	c.must(c.staff(board.GroupRemoved, red))
-	c.must(&event{Kind: kindErased, User: "bob"}, nil)
+	c.must(&event.Event{Body: event.Erased{User: "bob"}}, nil)
 	c.hide(0, "mod")
 	c.wantShown("Red, Owl owl 0")
 	c.wantEditors("ann")
@@ -188,7 +189,7 @@ func TestErasureReachesEarlierNamesAndTheLog(t *testing.T) {
 	c.must(c.staff(board.GroupRestored, red))
 	c.must(c.decideRemoveEditor(red, "ann", "ann"))
 	c.must(c.decideRename(red, "bob", "Rude"))
-	c.must(&event{Kind: kindErased, User: "ann"}, nil)
+	c.must(&event.Event{Body: event.Erased{User: "ann"}}, nil)
 	c.hide(0, "bob")
 	c.wantShown("group aaaaaaaa")
 	if name := c.decisions[0].Name; name != "group aaaaaaaa" || c.knows("ann") {
@@ -197,9 +198,9 @@ func TestErasureReachesEarlierNamesAndTheLog(t *testing.T) {
 }
 
 func TestNobodyLeadsWithoutAgreeing(t *testing.T) {
-	for name, agree := range map[string]func(core) (*event, error){
-		"taking over": func(c core) (*event, error) { return c.decideTakeOver(red, "cy") },
-		"renaming":    func(c core) (*event, error) { return c.decideRename(red, "cy", "Green") },
+	for name, agree := range map[string]func(core) (*event.Event, error){
+		"taking over": func(c core) (*event.Event, error) { return c.decideTakeOver(red, "cy") },
+		"renaming":    func(c core) (*event.Event, error) { return c.decideRename(red, "cy", "Green") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCore(t)
@@ -237,21 +238,20 @@ func TestAReportNamesTheAuthor(t *testing.T) {
 func TestAuthorsOfReleasedEvents(t *testing.T) {
 	c := core{newState(&fakeModeration{}), t}
 	titled := func(id string) board.Template { return board.Template{ID: id, Title: id, Picture: id} }
-	for _, e := range []event{
-		{Kind: kindFounded, User: "ann", Name: "Red"},
-		{Kind: kindTemplate, Template: titled("a")},
-		{Kind: kindEditors, Editors: []board.UserID{"ann", "bob"}},
-		{Kind: kindTemplate, Template: titled("a")},
-		{Kind: kindTemplate, Template: titled("b")},
-		{Kind: kindEditors, Editors: []board.UserID{"bob"}},
+	for _, body := range []event.Body{
+		event.Founded{User: "ann", Name: "Red"},
+		event.TemplatePut{Template: titled("a")},
+		event.EditorsSet{Editors: []board.UserID{"ann", "bob"}},
+		event.TemplatePut{Template: titled("a")},
+		event.TemplatePut{Template: titled("b")},
+		event.EditorsSet{Editors: []board.UserID{"bob"}},
 	} {
-		e.Group = red
-		c.must(&e, nil)
+		c.must(event.New(red, body), nil)
 	}
 	c.wantBlamed("picture", "a", "ann")
 	c.wantBlamed("picture", "b", "")
 	c.wantEditors(board.NoFounder, "bob")
-	c.must(&event{Kind: kindEditors, Group: red, Editors: []board.UserID{"bob", "cy"}}, nil)
+	c.must(event.New(red, event.EditorsSet{Editors: []board.UserID{"bob", "cy"}}), nil)
 	c.wantEditors("bob", "cy")
 	c.hide(0, "ann")
 	c.wantShown("group aaaaaaaa, b b 0")

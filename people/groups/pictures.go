@@ -13,7 +13,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// picturesMax is how many pictures a node keeps in memory, at up to 130 KB each. The least recently used is evicted.
+// picturesMax is how many pictures a node keeps in memory, at up to 130 KB each.
+// The least recently used is evicted.
 const picturesMax = 256
 
 // cachedPicture is read once, however many followers ask for it at the same time.
@@ -43,7 +44,8 @@ func (s *Service) Picture(ctx context.Context, id board.GroupID, picture string)
 		p = cached.(*cachedPicture)
 	}
 	p.once.Do(func() {
-		if p.plain, p.gzipped, p.err = s.readPicture(picture); p.err != nil {
+		p.plain, p.gzipped, p.err = s.readPicture(picture)
+		if p.err != nil {
 			s.pictures.Remove(picture)
 		}
 	})

@@ -1,10 +1,9 @@
 package groups
 
-import "encoding/json"
+import "github.com/placed-board/placed/people/groups/internal/event"
 
-// Protects reports whether an event of the journal is a decision of the staff, which a backup must get at once.
+// Protects reports whether a stored event is a decision of the staff, which a backup must get at once.
 func Protects(value []byte) bool {
-	var e event
-	err := json.Unmarshal(value, &e)
-	return err == nil && e.staff() != ""
+	e, err := event.Decode(value)
+	return err == nil && e.Staff().By != ""
 }

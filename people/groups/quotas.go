@@ -4,13 +4,15 @@ import (
 	"context"
 	"time"
 
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 )
 
-// The quotas of pictures and changes count only the records of the current event. Nothing stores that: a node
-// learns when the event began, and compares that with the time of each record.
+// The quotas of pictures and changes count only what has happened during the current event. Nothing stores that:
+// a node learns when the event began, and compares that with the times in the journal.
 
-// eventCheckTimeout limits the wait to learn when the event began. The quotas of the last event then apply a little longer.
+// eventCheckTimeout limits the wait to learn when the event began.
+// After a timeout, the quotas of the last event apply a little longer.
 const eventCheckTimeout = time.Second
 
 // renewQuotas starts the quotas anew if another event has begun.
@@ -43,23 +45,28 @@ func (st *state) beginEvent(startMs int64) {
 	if startMs <= st.eventStartMs {
 		return
 	}
-	st.eventStartMs, st.changes, st.pictureBytes = startMs, 0, 0
+	st.eventStartMs = startMs
+	st.changes = 0
+	st.pictureBytes = 0
 	for _, g := range st.all {
 		g.pictureBytes = 0
 	}
 }
 
-// charge adds an applied record to the quotas.
-func (st *state) charge(e *event) {
-	changes := max(len(e.Follows), 1)
+// charge counts an applied event of the journal against the quotas.
+func (st *state) charge(e *event.Event) {
+	changes := 1
+	if followed, ok := e.Body.(event.Followed); ok {
+		changes = len(followed.Follows)
+	}
 	st.allChanges += changes
 	if e.AtMs < st.eventStartMs {
 		return
 	}
 	st.changes += changes
-	if e.Kind == kindUpload {
-		st.all[e.Group].pictureBytes += e.Bytes
-		st.pictureBytes += e.Bytes
+	if uploaded, ok := e.Body.(event.Uploaded); ok {
+		st.all[e.Group].pictureBytes += uploaded.Bytes
+		st.pictureBytes += uploaded.Bytes
 	}
 }
 

@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// lagMax is how long a read waits for a change that may have been made on another node. Then it answers with what this node knows.
+	// lagMax is how long a read waits for a change that may have been made on another node.
+	// Then it answers with what this node knows.
 	lagMax = 2 * journal.PollEvery
 	// recheckEvery is how often it looks meanwhile.
 	recheckEvery = 50 * time.Millisecond
@@ -34,12 +35,14 @@ func (s *Service) awaitLoaded(ctx context.Context) error {
 	}
 }
 
-// visit calls f with a group. While the group is unknown or older than a version, or f returns false, it tries again for up to lagMax.
+// visit calls f with a group.
+// While the group is unknown or older than a version, or f returns false, it tries again for up to lagMax.
 func (s *Service) visit(ctx context.Context, id board.GroupID, version uint64, f func(*group) (current bool)) error {
 	if err := s.awaitLoaded(ctx); err != nil {
 		return err
 	}
-	for began := time.Now(); ; time.Sleep(recheckEvery) {
+	began := time.Now()
+	for {
 		var err error
 		final := read(s, func(st *state) bool {
 			if g := st.groups[id]; g != nil {
@@ -52,10 +55,12 @@ func (s *Service) visit(ctx context.Context, id board.GroupID, version uint64, f
 		if final || !s.cfg.Store.Capabilities().Shared || time.Since(began) > lagMax {
 			return err
 		}
+		time.Sleep(recheckEvery)
 	}
 }
 
-// Group returns a group, or board.ErrNoGroup. If this node has an older version than the one given, it waits a moment for the newer one.
+// Group returns a group, or board.ErrNoGroup.
+// If this node has an older version than the one given, it waits a moment for the newer one.
 func (s *Service) Group(ctx context.Context, id board.GroupID, version uint64) (found board.Group, _ error) {
 	err := s.visit(ctx, id, version, func(g *group) bool {
 		found = g.Group
@@ -79,7 +84,7 @@ func (s *Service) Known(id board.GroupID) board.Group {
 	return board.Group{}
 }
 
-// Summary is Group for a summary.
+// Summary is like Group, but returns a summary.
 func (s *Service) Summary(ctx context.Context, id board.GroupID) (found board.GroupSummary, _ error) {
 	err := s.visit(ctx, id, 0, func(g *group) bool {
 		found = g.summary()
@@ -101,7 +106,9 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 		}
 		return list
 	})
-	slices.SortFunc(list, func(a, b board.GroupSummary) int { return cmp.Or(b.Followers-a.Followers, cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(list, func(a, b board.GroupSummary) int {
+		return cmp.Or(cmp.Compare(b.Followers, a.Followers), cmp.Compare(a.Name, b.Name))
+	})
 	return list, nil
 }
 
@@ -113,7 +120,11 @@ func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board
 		if g == nil || !g.active.isEditor(editor) {
 			return nil
 		}
-		members = slices.DeleteFunc(slices.Clone(g.active.editors), func(user board.UserID) bool { return !keep(user) })
+		for _, user := range g.active.editors {
+			if keep(user) {
+				members = append(members, user)
+			}
+		}
 		for user := range g.followers {
 			if keep(user) && !g.active.isEditor(user) {
 				members = append(members, user)
@@ -130,7 +141,8 @@ func (s *Service) Versions(user board.UserID, id board.GroupID) (followed, other
 	return versionOf(s.state.following[user]), versionOf(s.state.groups[id])
 }
 
-// Edited returns the groups that were edited or removed since a Unix time in milliseconds, newest first, and at most editsMax.
+// Edited returns the groups that were edited or removed since a Unix time in milliseconds, newest first.
+// It knows at most editsMax.
 func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
 	s.lockForReading()
 	defer s.mu.RUnlock()
@@ -142,6 +154,7 @@ func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
 	return groups
 }
 
+// versionOf returns the zero value for nil, and for a group that is not shown.
 func versionOf(g *group) board.GroupVersion {
 	if g == nil || !g.view.shown {
 		return board.GroupVersion{}

@@ -9,24 +9,27 @@ import (
 )
 
 const (
-	// reservedMs is how long a reservation lasts. By then, the tile has reached every follower's board, or was not placed.
+	// reservedMs is how long a reservation lasts.
+	// By then, the tile has reached every follower's board, or was not placed.
 	reservedMs = 5000
 	// reservedMax is how many reservations one user holds. A further one releases the oldest.
 	reservedMax = 8
-	// helpersMax is how many users are remembered. Further users get a free tile without reserving it, and do not count as helping.
+	// helpersMax is how many users are remembered.
+	// Further users get a free tile without reserving it, and do not count as helping.
 	helpersMax = 200_000
 	// expireEveryMs is how often expired reservations and helpers are deleted.
 	expireEveryMs = 5000
 )
 
-// Reservations gives the followers of a group different tiles. The zero value is ready, and it is safe for concurrent use.
+// Reservations gives the followers of a group different tiles.
+// The zero value is ready, and it is safe for concurrent use.
 // It is only advice: if it is lost, or two nodes each have one, some placements are wasted and nothing else happens.
 type Reservations struct {
 	mu        sync.Mutex // guards the fields below
 	held      map[spot]hold
 	helpers   map[board.UserID]helper
-	helping   map[board.GroupID]int
-	expiredMs int64
+	helping   map[board.GroupID]int // how many helpers each group has
+	expiredMs int64                 // when expire has last done its work
 }
 
 // spot is a tile as one group sees it. Groups do not wait for each other.
@@ -35,11 +38,13 @@ type spot struct {
 	at    board.Point
 }
 
+// hold says who has reserved a spot.
 type hold struct {
 	user    board.UserID
 	untilMs int64
 }
 
+// helper is a user who has recently asked for a tile.
 type helper struct {
 	group   board.GroupID // for which they have asked last
 	untilMs int64
@@ -61,7 +66,8 @@ func (r *Reservations) Reserve(request board.ReserveRequest, nowMs int64) board.
 			r.stopHelping(h.group)
 		}
 		r.helping[request.Group]++
-		h.group, h.untilMs = request.Group, nowMs+request.HelpingMs
+		h.group = request.Group
+		h.untilMs = nowMs + request.HelpingMs
 		if index >= 0 {
 			h.spots = r.hold(request.User, h.spots, spot{request.Group, request.Tiles[index]}, nowMs)
 		}
@@ -82,14 +88,18 @@ func (r *Reservations) hold(user board.UserID, spots []spot, next spot, nowMs in
 }
 
 func (r *Reservations) stopHelping(group board.GroupID) {
-	if r.helping[group]--; r.helping[group] == 0 {
+	r.helping[group]--
+	if r.helping[group] == 0 {
 		delete(r.helping, group)
 	}
 }
 
+// expire deletes expired reservations and helpers, if that is due. The first call creates the maps.
 func (r *Reservations) expire(nowMs int64) {
 	if r.held == nil {
-		r.held, r.helpers, r.helping = map[spot]hold{}, map[board.UserID]helper{}, map[board.GroupID]int{}
+		r.held = map[spot]hold{}
+		r.helpers = map[board.UserID]helper{}
+		r.helping = map[board.GroupID]int{}
 	}
 	if nowMs >= r.expiredMs && nowMs < r.expiredMs+expireEveryMs {
 		return

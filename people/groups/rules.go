@@ -2,33 +2,16 @@ package groups
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people/groups/internal/event"
 )
 
-// This file decides which changes are allowed. Each decide method returns the event to commit, or nil if nothing would change.
-
-// Limits of all groups. A change that exceeds one is refused. Service.Warnings tells the operator of the last five.
-const (
-	// foundedMax is how many groups a player may be the founder of before they found another. Taking over a group can exceed it.
-	foundedMax = 3
-	// groupPictureBytesMax bounds the compressed pictures that one group stores during an event, because blobs are never deleted.
-	groupPictureBytesMax = 4 << 20
-	// pictureBytesMin is the least that a picture counts as.
-	pictureBytesMin = 4 << 10
-
-	groupsMax       = 10_000
-	followersMax    = 1_000_000
-	pictureBytesMax = 1 << 30 // during an event
-	// changesMax bounds the changes during an event. At the limit, one can still leave, dissolve, remove and erase.
-	changesMax = 5_000_000
-	// allChangesMax does the same for all events together. It bounds the journal, which each node reads at its start.
-	allChangesMax = 4 * changesMax
-)
+// This file decides which changes by players are allowed.
+// Each decide method returns the event to append, or nil if nothing would change.
 
 func refused(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", board.ErrRefused, fmt.Sprintf(format, args...))
@@ -37,39 +20,25 @@ func refused(format string, args ...any) error {
 var (
 	errJournalFull = refused("this board's groups accept no more changes. Tell the host")
 	errErased      = fmt.Errorf("%w: this player was erased", board.ErrNotAllowed)
+	errNotFounder  = fmt.Errorf("%w: only the group's founder can do that", board.ErrNotAllowed)
 )
-
-// warnings describes the limits of the whole board that are reached.
-func (st *state) warnings() (warnings []string) {
-	add := func(reached bool, format string, limit int) {
-		if reached {
-			warnings = append(warnings, fmt.Sprintf(format, limit))
-		}
-	}
-	add(len(st.groups) >= groupsMax, "The board has %d groups, so nobody can found another. Remove some: see placed ctl groups list.", groupsMax)
-	add(st.followers >= followersMax, "%d players follow a group, so no further player can. Removing a group makes room.", followersMax)
-	add(st.pictureBytes+2*board.TemplateTilesMax > pictureBytesMax, "Templates have used up their %d MiB, so new pictures are refused until the next event.", pictureBytesMax>>20)
-	add(st.changes >= changesMax, "Groups have had %d changes, so further edits and follows are refused until the next event.", changesMax)
-	add(st.allChanges >= allChangesMax, "Groups have had %d changes over all events, so edits and follows are refused. Only a reset makes room.", allChangesMax)
-	return warnings
-}
 
 // editable returns a group if the user is among its editors, and edits are possible.
 func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
-	switch g := st.groups[id]; {
+	g := st.groups[id]
+	switch {
 	case g == nil:
 		return nil, board.ErrNoGroup
 	case !g.active.isEditor(user):
 		return nil, fmt.Errorf("%w: only the group's editors can change it. Ask its founder", board.ErrNotAllowed)
 	case st.full():
 		return nil, errJournalFull
-	default:
-		return g, nil
 	}
+	return g, nil
 }
 
-// owned is editable for the changes that only the founder may make. While a group has no founder, any editor may make
-// them, and thereby agrees to take over. Banned players cannot edit, so no group passes to one.
+// owned is like editable, for the changes that only the founder may make. While a group has no founder, any editor may
+// make them, and thereby agrees to take over. Banned players cannot edit, so no group passes to one.
 func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
 	g, err := st.editable(id, user)
 	if err == nil && !g.active.mayLead(user) {
@@ -77,8 +46,6 @@ func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
 	}
 	return g, err
 }
-
-var errNotFounder = fmt.Errorf("%w: only the group's founder can do that", board.ErrNotAllowed)
 
 // checkName returns an error that wraps board.ErrNameTaken if people could mistake the name for another group's.
 func (st *state) checkName(name board.Name, own board.GroupID) error {
@@ -92,14 +59,17 @@ func (st *state) checkName(name board.Name, own board.GroupID) error {
 	return nil
 }
 
-// nameKeys returns keys that similar names share. Unlike players, groups need more than spaces or punctuation to tell them apart.
+// nameKeys returns keys that similar names share.
+// Unlike players, groups need more than spaces or punctuation to tell them apart.
 func nameKeys(name board.Name) []string {
 	words := strings.FieldsFunc(string(name), func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
-	return append(names.Skeletons(name), names.Skeletons(board.Name(strings.Join(words, "")))...)
+	joined := board.Name(strings.Join(words, ""))
+	return append(names.Skeletons(name), names.Skeletons(joined)...)
 }
 
 // foundedBy returns the groups whose founder a user is.
-func (st *state) foundedBy(user board.UserID) (founded []*group) {
+func (st *state) foundedBy(user board.UserID) []*group {
+	var founded []*group
 	for _, g := range st.groups {
 		if g.active.isFounder(user) {
 			founded = append(founded, g)
@@ -108,13 +78,17 @@ func (st *state) foundedBy(user board.UserID) (founded []*group) {
 	return founded
 }
 
-// decideFound also returns the group's ID. That is an existing group's if the request is a retry, and otherwise the random one.
-func (st *state) decideFound(random board.GroupID, user board.UserID, name board.Name) (*event, board.GroupID, error) {
+// decideFound also returns the group's ID. That is newID, unless the request is a retry.
+func (st *state) decideFound(
+	newID board.GroupID, user board.UserID, name board.Name,
+) (*event.Event, board.GroupID, error) {
 	founded := st.foundedBy(user)
-	if i := slices.IndexFunc(founded, func(g *group) bool { return g.Name == name }); i >= 0 {
-		return nil, founded[i].ID, nil
+	for _, g := range founded {
+		if g.Name == name {
+			return nil, g.ID, nil
+		}
 	}
-	err := st.checkName(name, "")
+	var err error
 	switch {
 	case st.erased[user]:
 		err = errErased
@@ -124,29 +98,37 @@ func (st *state) decideFound(random board.GroupID, user board.UserID, name board
 		err = refused("this board has %d groups, and no room for more. Tell the host", groupsMax)
 	case st.full():
 		err = errJournalFull
-	case st.all[random] != nil || st.gone[random]:
+	case st.all[newID] != nil || st.gone[newID]:
 		err = board.ErrRegistryBusy // the retry draws another ID
+	default:
+		err = st.checkName(name, newID)
 	}
-	return &event{Kind: kindFounded, Group: random, User: user, Name: name}, random, err
+	if err != nil {
+		return nil, "", err
+	}
+	return event.New(newID, event.Founded{User: user, Name: name}), newID, nil
 }
 
-func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Name) (*event, error) {
+func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Name) (*event.Event, error) {
 	g, err := st.owned(id, user)
 	if err != nil || g.Name == name {
 		return nil, err
 	}
-	return &event{Kind: kindRenamed, Group: id, User: user, Name: name}, st.checkName(name, id)
+	if err := st.checkName(name, id); err != nil {
+		return nil, err
+	}
+	return event.New(id, event.Renamed{User: user, Name: name}), nil
 }
 
-func (st *state) decideListed(id board.GroupID, user board.UserID, listed bool) (*event, error) {
+func (st *state) decideListed(id board.GroupID, user board.UserID, listed bool) (*event.Event, error) {
 	g, err := st.owned(id, user)
 	if err != nil || g.Listed == listed {
 		return nil, err
 	}
-	return &event{Kind: kindListed, Group: id, User: user, Listed: listed}, nil
+	return event.New(id, event.ListingSet{User: user, Listed: listed}), nil
 }
 
-func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event, error) {
+func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event.Event, error) {
 	g, err := st.editable(id, user)
 	switch {
 	case err != nil || g.active.isFounder(user):
@@ -154,11 +136,11 @@ func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event, er
 	case g.active.led:
 		return nil, fmt.Errorf("%w: the group has a founder", board.ErrNotAllowed)
 	}
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: g.stored.editorsLedBy(user)}, nil
+	return event.New(id, event.EditorsSet{User: user, Editors: g.stored.editorsLedBy(user)}), nil
 }
 
 // decideAddEditor takes only followers, so that nobody's name appears on a group that they have never seen.
-func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
+func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*event.Event, error) {
 	g, err := st.owned(id, user)
 	switch {
 	case err != nil || g.active.isEditor(editor):
@@ -168,11 +150,12 @@ func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*
 	case len(g.active.editors) >= board.GroupEditorsMax:
 		return nil, refused("a group has at most %d editors. Remove one first", board.GroupEditorsMax)
 	}
-	others := without(g.withRoomFor(editor).editorsLedBy(user), editor)
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: append(others, editor), Appointed: editor}, nil
+	editors := g.withRoomFor(editor).editorsLedBy(user)
+	editors = append(without(editors, editor), editor) // a removed editor may still be in the stored list
+	return event.New(id, event.EditorsSet{User: user, Editors: editors, Appointed: editor}), nil
 }
 
-func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID) (*event, error) {
+func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID) (*event.Event, error) {
 	g, err := st.editable(id, user)
 	switch {
 	case err != nil || !g.active.isEditor(editor):
@@ -182,108 +165,102 @@ func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID)
 	case len(g.active.editors) == 1:
 		return nil, refused("you are the group's only editor. Add another one first, or dissolve the group")
 	}
-	return &event{Kind: kindEditors, Group: id, User: user, Editors: without(g.stored.editorsLedBy(user), editor)}, nil
+	editors := without(g.stored.editorsLedBy(user), editor)
+	return event.New(id, event.EditorsSet{User: user, Editors: editors}), nil
 }
 
-func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event, error) {
-	switch g := st.groups[id]; {
+func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event.Event, error) {
+	g := st.groups[id]
+	switch {
 	case g == nil:
 		return nil, board.ErrNoGroup
 	case !g.active.mayLead(user):
 		return nil, errNotFounder
 	}
-	return &event{Kind: kindRemoved, Group: id}, nil
+	return event.New(id, event.Dissolved{}), nil
 }
 
-// currentTemplate returns a group and one of its templates, if that has the version which the editor has read. A new one has version 0.
-func (st *state) currentTemplate(id board.GroupID, user board.UserID, read *board.Template) (*group, board.Template, error) {
-	g, err := st.editable(id, user)
-	if err != nil {
-		return nil, board.Template{}, err
-	}
+// currentTemplate returns a group's present version of a template that an editor has read. It returns
+// board.ErrEditConflict if that has another version. A template that does not exist is the zero value, with version 0.
+func (g *group) currentTemplate(read board.Template) (board.Template, error) {
 	var current board.Template
 	if i := g.templateIndex(read.ID); i >= 0 {
 		current = g.Templates[i]
 	}
 	if current.Version != read.Version {
-		err = board.ErrEditConflict
+		return board.Template{}, board.ErrEditConflict
 	}
-	return g, current, err
+	return current, nil
 }
 
-// decideTemplate adds or replaces a template. t has the version that the editor has read. Without a picture, it keeps picture and size.
-func (st *state) decideTemplate(id board.GroupID, user board.UserID, t board.Template, bounds board.Rect) (*event, error) {
-	g, current, err := st.currentTemplate(id, user, &t)
-	if t.Picture == "" {
-		t.Picture, t.Width, t.Height = current.Picture, current.Width, current.Height
-	}
-	switch {
-	case err != nil:
+// decideTemplate adds or replaces a template. t has the version that the editor has read.
+// If t has no picture, the template keeps its picture and size.
+func (st *state) decideTemplate(
+	id board.GroupID, user board.UserID, t board.Template, bounds board.Rect,
+) (*event.Event, error) {
+	g, err := st.editable(id, user)
+	if err != nil {
 		return nil, err
+	}
+	current, err := g.currentTemplate(t)
+	if err != nil {
+		return nil, err
+	}
+	if t.Picture == "" {
+		t.Picture = current.Picture
+		t.Width, t.Height = current.Width, current.Height
+	}
+	isNew := current.Version == 0
+	onBoard := t.Valid() && t.Intersect(bounds) == t.Rect
+	switch {
 	case t.Picture == "":
 		return nil, fmt.Errorf("%w: a new template needs a picture", board.ErrTemplate)
 	case t == current:
 		return nil, nil
-	case t.Rect != current.Rect && (!t.Valid() || t.Intersect(bounds) != t.Rect):
-		return nil, fmt.Errorf("%w: it sticks out of the board of %dx%d tiles. Move it, or make it smaller", board.ErrTemplate, bounds.Width, bounds.Height)
-	case current.Version == 0 && len(g.Templates) >= board.GroupTemplatesMax:
+	case t.Rect != current.Rect && !onBoard: // a template may stay where a smaller board has left it
+		return nil, fmt.Errorf("%w: it sticks out of the board of %dx%d tiles. Move it, or make it smaller",
+			board.ErrTemplate, bounds.Width, bounds.Height)
+	case isNew && len(g.Templates) >= board.GroupTemplatesMax:
 		return nil, refused("a group has at most %d templates. Delete one first", board.GroupTemplatesMax)
 	}
 	t.Version = g.edits + 1
-	return &event{Kind: kindTemplate, Group: id, User: user, Template: t, Base: current.Version}, nil
+	return event.New(id, event.TemplatePut{User: user, Template: t, Base: current.Version}), nil
 }
 
-// decideUpload counts the picture of a template before it is stored, so that even an edit that then fails stays within the limits.
-func (st *state) decideUpload(id board.GroupID, user board.UserID, t board.Template, bounds board.Rect, bytes int) (*event, error) {
+// decideUpload counts the picture of a template before it is stored.
+// So even an edit that then fails stays within the limits.
+func (st *state) decideUpload(
+	id board.GroupID, user board.UserID, t board.Template, bounds board.Rect, bytes int,
+) (*event.Event, error) {
 	if _, err := st.decideTemplate(id, user, t, bounds); err != nil {
 		return nil, err
 	}
-	switch g, bytes := st.groups[id], max(bytes, pictureBytesMin); {
+	g := st.groups[id]
+	counted := max(bytes, pictureBytesMin)
+	switch {
 	case g.hasPicture(t.Picture):
 		return nil, nil
-	case g.pictureBytes+bytes > groupPictureBytesMax:
-		return nil, refused("this group has used up its %d MiB for pictures in this event. You can still move its templates, or found another group", groupPictureBytesMax>>20)
-	case st.pictureBytes+bytes > pictureBytesMax:
+	case g.pictureBytes+counted > groupPictureBytesMax:
+		return nil, refused("this group has used up its %d MiB for pictures in this event. "+
+			"You can still move its templates, or found another group", groupPictureBytesMax>>20)
+	case st.pictureBytes+counted > pictureBytesMax:
 		return nil, refused("this board has no room for more pictures. Tell the host")
-	default:
-		return &event{Kind: kindUpload, Group: id, Bytes: bytes}, nil
 	}
+	return event.New(id, event.Uploaded{Bytes: counted}), nil
 }
 
-func (st *state) decideDeleteTemplate(id board.GroupID, user board.UserID, t board.Template) (*event, error) {
-	if _, _, err := st.currentTemplate(id, user, &t); err != nil || t.Version == 0 {
+// decideDeleteTemplate needs only the ID of t, and the version that the editor has read.
+func (st *state) decideDeleteTemplate(id board.GroupID, user board.UserID, t board.Template) (*event.Event, error) {
+	g, err := st.editable(id, user)
+	if err != nil {
 		return nil, err
 	}
-	return &event{Kind: kindDeleted, Group: id, User: user, Template: t}, nil
-}
-
-// follow is a user's wish to follow a group, or none.
-type follow struct {
-	user  board.UserID
-	group board.GroupID
-}
-
-// decideFollows returns one event for many follows, and for each of them the reason to refuse it, or nil.
-func (st *state) decideFollows(follows []follow) (*event, []error) {
-	e, refusals := &event{Kind: kindFollows, Follows: map[board.UserID]board.GroupID{}}, make([]error, len(follows))
-	for i, f := range follows {
-		switch g := st.groups[f.group]; {
-		case st.erased[f.user]:
-			refusals[i] = errErased
-		case g == nil && f.group != "":
-			refusals[i] = board.ErrNoGroup
-		case g == st.following[f.user]:
-			delete(e.Follows, f.user)
-		case g != nil && st.full():
-			refusals[i] = errJournalFull
-		case g != nil && versionOf(st.following[f.user]).ID == "" && st.followers+len(e.Follows) >= followersMax:
-			refusals[i] = refused("%d players follow a group, and this board has no room for more. Tell the host", followersMax)
-		default:
-			e.Follows[f.user] = f.group
-		}
+	current, err := g.currentTemplate(t)
+	if err != nil {
+		return nil, err
 	}
-	if len(e.Follows) == 0 {
-		return nil, refusals
+	if current.Version == 0 { // it does not exist
+		return nil, nil
 	}
-	return e, refusals
+	return event.New(id, event.TemplateDeleted{User: user, Template: t}), nil
 }

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/store"
 )
 
@@ -31,7 +31,7 @@ func newCore(t *testing.T) core {
 }
 
 // must applies the result of a decision.
-func (c core) must(e *event, err error) {
+func (c core) must(e *event.Event, err error) {
 	c.t.Helper()
 	if err == nil && e != nil {
 		err = c.apply(e)
@@ -42,8 +42,8 @@ func (c core) must(e *event, err error) {
 }
 
 // wants returns a function that checks that a decision fails with an error.
-func (c core) wants(want error) func(*event, error) {
-	return func(_ *event, err error) {
+func (c core) wants(want error) func(*event.Event, error) {
+	return func(_ *event.Event, err error) {
 		c.t.Helper()
 		if !errors.Is(err, want) {
 			c.t.Errorf("got %v, want %v", err, want)
@@ -51,12 +51,12 @@ func (c core) wants(want error) func(*event, error) {
 	}
 }
 
-func (c core) found(id board.GroupID, user board.UserID, name board.Name) (*event, error) {
+func (c core) found(id board.GroupID, user board.UserID, name board.Name) (*event.Event, error) {
 	e, _, err := c.decideFound(id, user, name)
 	return e, err
 }
 
-func (c core) follows(user board.UserID, id board.GroupID) (*event, error) {
+func (c core) follows(user board.UserID, id board.GroupID) (*event.Event, error) {
 	e, refusals := c.decideFollows([]follow{{user, id}})
 	return e, refusals[0]
 }
@@ -174,7 +174,7 @@ func TestLimitsOfTheBoard(t *testing.T) {
 	t.Run("groups", func(t *testing.T) {
 		c := newCore(t)
 		for i := range groupsMax - 1 {
-			c.must(&event{Kind: kindFounded, Group: board.GroupID(fmt.Sprint(i)), User: "somebody"}, nil)
+			c.must(event.New(board.GroupID(fmt.Sprint(i)), event.Founded{User: "somebody"}), nil)
 		}
 		c.wants(board.ErrRefused)(c.found("bbbbbbbb", "eve", "Blue"))
 		c.wantWarning("10000 groups")
@@ -204,7 +204,7 @@ func TestErasureLeavesNoTrace(t *testing.T) {
 	c.must(c.decideRename(red, "ann", "Ann's army"))
 	c.must(c.found("bbbbbbbb", "ann", "Ann alone"))
 	version := c.groups[red].Version
-	c.must(&event{Kind: kindErased, User: "ann"}, nil)
+	c.must(&event.Event{Body: event.Erased{User: "ann"}}, nil)
 	g := c.groups[red]
 	if g.Name != "group aaaaaaaa" || !slices.Equal(g.Editors, []board.UserID{board.NoFounder, "bob"}) || g.Version == version || len(c.groups) != 1 || c.knows("ann") {
 		t.Errorf("got %+v of %d groups, want only bob's, without its name", g, len(c.groups))
@@ -224,7 +224,7 @@ func TestABatchOfFollows(t *testing.T) {
 		largest[i] = follow{board.UserID(fmt.Sprintf("%s%02d", strings.Repeat("<", board.UserBytesMax-2), i)), red}
 	}
 	e, _ = c.decideFollows(largest)
-	if value, _ := json.Marshal(e); len(value) > store.CommitRowBytesMax {
+	if value, _ := event.Encode(e); len(value) > store.CommitRowBytesMax {
 		t.Errorf("a batch has %d bytes, so all its follows would fail", len(value))
 	}
 }

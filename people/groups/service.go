@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"fmt"
+	"iter"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
@@ -66,41 +67,60 @@ type Config struct {
 	Restoring bool
 }
 
-// Service keeps the groups for one node. Its methods are safe for concurrent use. The journal's goroutine makes all changes, in order.
+// Service keeps the groups for one node. Its methods are safe for concurrent use.
+// The journal's goroutine makes all changes, in order.
 //
-// A change can fail with board.ErrNoGroup, with board.ErrRegistryBusy, or with an error that wraps board.ErrNotAllowed, board.ErrRefused
-// or board.ErrUnknown.
+// A change can fail with board.ErrNoGroup, with board.ErrRegistryBusy, or with an error that wraps
+// board.ErrNotAllowed, board.ErrRefused or board.ErrUnknown.
 type Service struct {
 	cfg         Config
-	journal     *journal.Journal[event]
+	journal     *journal.Journal[event.Event]
 	stopWorkers func()
 	follows     chan waitingFollow
-	pictures    *lru.Cache // see Service.Picture
+	pictures    *lru.Cache // of *cachedPicture, by ID
 	erasures    int        // how many of Erasures.Erased are done. Only Poll uses it
-	renewedAt   time.Time  // see renewQuotasIfDue
+	renewedAt   time.Time  // when the journal's goroutine has last renewed the quotas
 
 	mu        sync.RWMutex // guards state
 	state     *state
 	moderated atomic.Uint64 // the Moderation.Revision that state has applied
 }
 
-// Open starts the service. It reads the journal in the background, so that the node need not wait for it. Calls wait until then.
+// Open starts the service. It reads the journal in the background, so that the node need not wait for it.
+// Calls wait until then.
 func Open(cfg Config) *Service {
 	pictures, _ := lru.New(picturesMax) // only a size below 1 fails
-	s := &Service{cfg: cfg, pictures: pictures, state: newState(cfg.Moderation), follows: make(chan waitingFollow, followsQueuedMax)}
-	s.journal = journal.New(journal.Config[event]{
-		Name: "groups", Store: cfg.Store, Partition: store.Groups(), Owner: cfg.Owner, MayBeMissing: true,
-		UrgentMax: queueMax, OrdinaryMax: queueMax, Encode: encode, Apply: s.apply,
+	s := &Service{
+		cfg:      cfg,
+		pictures: pictures,
+		state:    newState(cfg.Moderation),
+		follows:  make(chan waitingFollow, followsQueuedMax),
+	}
+	s.journal = journal.New(journal.Config[event.Event]{
+		Name:         "groups",
+		Store:        cfg.Store,
+		Partition:    store.Groups(),
+		Owner:        cfg.Owner,
+		MayBeMissing: true,
+		UrgentMax:    queueMax,
+		OrdinaryMax:  queueMax,
+		Encode:       encode,
+		Apply:        s.apply,
 	})
 	s.journal.Start()
 	if cfg.Restoring {
 		s.stopWorkers = func() {}
 		return s
 	}
-	s.stopWorkers = cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil)).StartAll(
-		worker.Worker{Name: "groups", Round: s.Poll, Every: journal.PollEvery, Outage: "cannot bring the groups up to date"},
-		worker.Worker{Name: "follows", Round: s.batchFollows, Outage: "players cannot follow groups"},
-	)
+	poller := worker.Worker{
+		Name:   "groups",
+		Round:  s.Poll,
+		Every:  journal.PollEvery,
+		Outage: "cannot bring the groups up to date",
+	}
+	batcher := worker.Worker{Name: "follows", Round: s.batchFollows, Outage: "players cannot follow groups"}
+	workers := cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil))
+	s.stopWorkers = workers.StartAll(poller, batcher)
 	return s
 }
 
@@ -115,13 +135,13 @@ func (s *Service) Reserve(ctx context.Context, request board.ReserveRequest) (bo
 	return s.cfg.Reserve(ctx, request)
 }
 
-// Poll reads the records of other nodes, and then takes erased users out of their groups.
+// Poll reads the events of other nodes, and then takes erased users out of their groups.
 // It checks all erased users after each start. Call it only if Config.Restoring is set; otherwise a worker does.
 func (s *Service) Poll(ctx context.Context) error {
 	if err := s.journal.Poll(ctx); err != nil {
 		return err
 	}
-	if len(s.Warnings()) > 0 { // a full journal gets no record that would show the next event
+	if len(s.Warnings()) > 0 { // a full journal gets no commit, so apply never notices the next event
 		s.renewQuotas(ctx)
 	}
 	for _, user := range s.cfg.Erasures.Erased()[s.erasures:] {
@@ -136,21 +156,27 @@ func (s *Service) Poll(ctx context.Context) error {
 func (s *Service) erase(ctx context.Context, user board.UserID) error {
 	ctx, cancel := context.WithTimeout(ctx, journal.CommitTimeout)
 	defer cancel()
-	return s.journal.Submit(ctx, journal.Urgent, func() (*event, error) {
+	return s.journal.Submit(ctx, journal.Urgent, func() (*event.Event, error) {
 		s.state.erased[user] = true // only the journal's goroutine uses the map
 		if !read(s, func(st *state) bool { return st.knows(user) }) {
 			return nil, nil
 		}
-		// The record has the time of the erasure. The event may have closed since then, and the result must not have the user's groups.
-		return &event{Kind: kindErased, User: user, Attempt: rand.Text(), AtMs: s.cfg.Erasures.ErasedAtMs(user)}, nil
+		// This gets the time of the erasure. The board may have closed since then,
+		// and its result must not have the user's groups.
+		erasedMs := s.cfg.Erasures.ErasedAtMs(user)
+		return &event.Event{Body: event.Erased{User: user}, Attempt: rand.Text(), AtMs: erasedMs}, nil
 	})
 }
 
-// submit queues a change and waits for its outcome. Removals and follows are urgent, so a flood of edits cannot keep them out.
-// The change first reads other nodes' records. Without that, a refusal could be based on an outdated state.
-func (s *Service) submit(ctx context.Context, queue journal.Queue, decide func(*state) (*event, error)) error {
+// decideFunc returns the event for a change, or nil if nothing would change.
+type decideFunc func(*state) (*event.Event, error)
+
+// submit queues a change and waits for its outcome.
+// Removals and follows are urgent, so a flood of edits cannot keep them out.
+// The change first reads other nodes' events. Without that, a refusal could be based on an outdated state.
+func (s *Service) submit(ctx context.Context, queue journal.Queue, decide decideFunc) error {
 	refresh := sync.OnceValue(s.journal.Refresh) // after a conflict, the journal has caught up already
-	return s.journal.Submit(ctx, queue, func() (*event, error) {
+	return s.journal.Submit(ctx, queue, func() (*event.Event, error) {
 		if err := refresh(); err != nil {
 			return nil, err
 		}
@@ -162,13 +188,15 @@ func (s *Service) submit(ctx context.Context, queue journal.Queue, decide func(*
 
 // submitWithFeature submits a change that older nodes would misread.
 // A refused or repeated change does not raise the board's level.
-func (s *Service) submitWithFeature(ctx context.Context, f feature.Feature, queue journal.Queue, decide func(*state) (*event, error)) error {
-	var due *event
-	err := s.submit(ctx, queue, func(st *state) (_ *event, err error) {
-		due, err = decide(st)
+func (s *Service) submitWithFeature(
+	ctx context.Context, f feature.Feature, queue journal.Queue, decide decideFunc,
+) error {
+	var planned *event.Event
+	dryRun := func(st *state) (_ *event.Event, err error) {
+		planned, err = decide(st)
 		return nil, err
-	})
-	if err != nil || due == nil {
+	}
+	if err := s.submit(ctx, queue, dryRun); err != nil || planned == nil {
 		return err
 	}
 	if err := s.cfg.Level.UseFeature(ctx, f); err != nil {
@@ -177,7 +205,8 @@ func (s *Service) submitWithFeature(ctx context.Context, f feature.Feature, queu
 	return s.submit(ctx, queue, decide)
 }
 
-// lockForReading applies new removals and undos, and takes the read lock. So they show as soon as this node knows them.
+// lockForReading applies new removals and undos, and takes the read lock.
+// So they show as soon as this node knows them.
 func (s *Service) lockForReading() {
 	if revision := s.cfg.Moderation.Revision(); revision > s.moderated.Load() {
 		s.mu.Lock()
@@ -190,25 +219,47 @@ func (s *Service) lockForReading() {
 	s.mu.RLock()
 }
 
-// encode completes and encodes a new record. An erasure, and a record that a restore copies, are complete already.
-func encode(e *event) ([]byte, error) {
+// encode completes and encodes a new event. An erasure, and an event that a restore copies, are complete already.
+func encode(e *event.Event) ([]byte, error) {
 	if e.Attempt == "" {
-		e.Attempt, e.AtMs = rand.Text(), time.Now().UnixMilli()
+		e.Attempt = rand.Text()
+		e.AtMs = time.Now().UnixMilli()
 	}
-	return json.Marshal(e)
+	return event.Encode(e)
 }
 
-// apply applies a stored record to the state.
+// apply applies a stored event to the state.
 func (s *Service) apply(ctx context.Context, stored store.JournalEntry) error {
 	s.renewQuotasIfDue(ctx)
-	var e event
-	if err := json.Unmarshal(stored.Value, &e); err != nil {
-		return fmt.Errorf("groups: record %d: %w: %w", stored.Version, store.ErrCorrupt, err)
+	e, err := event.Decode(stored.Value)
+	if err != nil {
+		return fmt.Errorf("groups: record %d: %w", stored.Version, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.state.apply(&e); err != nil {
+	if err := s.state.apply(e); err != nil {
 		return fmt.Errorf("groups: record %d: %w", stored.Version, err)
 	}
 	return nil
+}
+
+// readEvents reads a board's journal of groups from a version on. It ends after the first error.
+func readEvents(ctx context.Context, st store.Journals, from uint64) iter.Seq2[storedEvent, error] {
+	return func(yield func(storedEvent, error) bool) {
+		for stored, err := range st.Journal(ctx, store.Groups(), from) {
+			var e *event.Event
+			if err == nil {
+				e, err = event.Decode(stored.Value)
+			}
+			if !yield(storedEvent{Event: e, version: stored.Version}, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// storedEvent is an event with its position in the journal.
+type storedEvent struct {
+	*event.Event
+	version uint64
 }

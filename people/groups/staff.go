@@ -1,58 +1,68 @@
 package groups
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
 )
 
-// This file has what the staff does and sees. Each decision is one event with By or HandedBy.
-// None is refused because the journal is full.
-
-// decisionKinds has the kinds of events that the staff makes.
-var decisionKinds = map[kind]board.GroupDecisionKind{
-	kindRemoved: board.GroupRemoved, kindRestored: board.GroupRestored,
-	kindRenamed: board.GroupRenamed, kindDeleted: board.GroupTemplateDeleted, kindEditors: board.GroupHandedOver,
-}
+// This file has what the staff does and sees. Each decision is one event. None is refused because the journal is full.
 
 // decision is an entry of the moderators' log.
 type decision struct {
 	board.GroupDecision
-	edit    uint64       // as in mark
+	edit    uint64       // group.edits before the decision
 	namedBy board.UserID // who chose the name in it. Their erasure replaces that
 }
 
-func decisionOf(e *event, g *group) decision {
+// decisionOf returns the entry for an event of the staff that has just been applied to a group.
+func decisionOf(e *event.Event, g *group) decision {
 	name := g.names.newest()
-	return decision{edit: g.edits, namedBy: name.player(), GroupDecision: board.GroupDecision{
-		Kind: decisionKinds[e.Kind], Group: g.ID, Name: name.value,
-		Template: e.Template.ID, Title: e.Template.Title, Founder: e.Appointed,
-		By: e.staff(), Why: e.Why, AtMs: e.AtMs,
-	}}
+	staff := e.Staff()
+	d := board.GroupDecision{Group: g.ID, Name: name.value, By: staff.By, Why: staff.Why, AtMs: e.AtMs}
+	switch body := e.Body.(type) {
+	case event.Removed:
+		d.Kind = board.GroupRemoved
+	case event.Restored:
+		d.Kind = board.GroupRestored
+	case event.Renamed:
+		d.Kind = board.GroupRenamed
+	case event.HandedOver:
+		d.Kind = board.GroupHandedOver
+		d.Founder = body.Founder
+	case event.TemplateDeleted:
+		d.Kind = board.GroupTemplateDeleted
+		d.Template = body.Template.ID
+		d.Title = body.Template.Title
+	default: // the staff makes no other events
+	}
+	return decision{GroupDecision: d, edit: g.edits, namedBy: name.player()}
 }
 
 // Decide stores a decision of the staff. d has Kind, Group, By and Why. A rename also has Name, a deletion Template,
 // and a handover Founder. Repeating a rename, a restore or a handover changes nothing.
 func (s *Service) Decide(ctx context.Context, d board.GroupDecision) error {
-	decide := func(st *state) (*event, error) { return st.decideForStaff(d) }
+	decide := func(st *state) (*event.Event, error) { return st.decideForStaff(d) }
 	if d.Kind == board.GroupRestored {
 		return s.submitWithFeature(ctx, feature.GroupUndos, journal.Urgent, decide)
 	}
 	return s.submit(ctx, journal.Urgent, decide)
 }
 
-func (st *state) decideForStaff(d board.GroupDecision) (*event, error) {
-	g, e := st.all[d.Group], &event{Group: d.Group, By: d.By, Why: d.Why}
-	if g == nil || !g.view.shown && d.Kind != board.GroupRestored {
+func (st *state) decideForStaff(d board.GroupDecision) (*event.Event, error) {
+	g := st.all[d.Group]
+	if g == nil || (!g.view.shown && d.Kind != board.GroupRestored) {
 		return nil, board.ErrNoGroup
 	}
+	staff := event.Staff{By: d.By, Why: d.Why}
 	switch d.Kind {
 	case board.GroupRemoved:
-		e.Kind = kindRemoved
+		return event.New(g.ID, event.Removed{Staff: staff}), nil
 	case board.GroupRestored:
 		if g.view.shown {
 			return nil, nil
@@ -60,13 +70,15 @@ func (st *state) decideForStaff(d board.GroupDecision) (*event, error) {
 		if !g.view.removal.value {
 			return nil, refused("the group is hidden because the players who made it were removed. Undo their removal")
 		}
-		e.Kind = kindRestored
+		return event.New(g.ID, event.Restored{Staff: staff}), nil
 	case board.GroupRenamed:
 		if g.Name == d.Name {
 			return nil, nil
 		}
-		e.Kind, e.Name = kindRenamed, d.Name
-		return e, st.checkName(d.Name, g.ID)
+		if err := st.checkName(d.Name, g.ID); err != nil {
+			return nil, err
+		}
+		return event.New(g.ID, event.Renamed{Staff: staff, Name: d.Name}), nil
 	case board.GroupHandedOver:
 		return st.decideHandOver(g, d)
 	case board.GroupTemplateDeleted:
@@ -74,9 +86,9 @@ func (st *state) decideForStaff(d board.GroupDecision) (*event, error) {
 		if i < 0 {
 			return nil, board.ErrNoGroup
 		}
-		e.Kind, e.Template = kindDeleted, g.Templates[i]
+		return event.New(g.ID, event.TemplateDeleted{Staff: staff, Template: g.Templates[i]}), nil
 	}
-	return e, nil
+	return nil, fmt.Errorf("groups: a decision of the unknown kind %q", d.Kind)
 }
 
 // Decisions returns the decisions of the staff, oldest first.
@@ -94,16 +106,19 @@ func (s *Service) Decisions() []board.GroupDecision {
 
 // Refresh waits until the journal is loaded, and reads the events of other nodes.
 func (s *Service) Refresh(ctx context.Context) error {
-	return s.submit(ctx, journal.Urgent, func(*state) (*event, error) { return nil, nil })
+	return s.submit(ctx, journal.Urgent, func(*state) (*event.Event, error) { return nil, nil })
 }
 
 // Details returns a group with its authors, or board.ErrNoGroup.
 func (s *Service) Details(ctx context.Context, id board.GroupID) (found board.GroupDetails, _ error) {
 	err := s.visit(ctx, id, 0, func(g *group) bool {
-		found = board.GroupDetails{Group: g.Group, NamedBy: g.view.name.author(), Authors: []board.TemplateAuthors{}}
-		found.Editors, found.Templates = slices.Clone(g.Editors), append([]board.Template{}, g.Templates...)
+		found = board.GroupDetails{Group: g.Group, NamedBy: g.view.name.author()}
+		found.Editors = slices.Clone(g.Editors)
+		found.Templates = append([]board.Template{}, g.Templates...) // these two are never null in JSON
+		found.Authors = []board.TemplateAuthors{}
 		for _, t := range g.view.templates {
-			found.Authors = append(found.Authors, board.TemplateAuthors{Picture: t.pictureBy.author(), Title: t.titleBy.author()})
+			authors := board.TemplateAuthors{Picture: t.pictureBy.author(), Title: t.titleBy.author()}
+			found.Authors = append(found.Authors, authors)
 		}
 		return true
 	})
@@ -127,13 +142,17 @@ func (s *Service) Blame(ctx context.Context, report board.Report) (board.Report,
 // reasonPicture is the reason of a report about a picture.
 const reasonPicture = "picture"
 
-// blame returns false if the group lacks the report's template.
+// blame fills in a report about the group. It returns false if the group lacks the report's template.
 func (g *group) blame(r *board.Report) bool {
-	r.GroupName, r.GroupNamedBy = g.Name, g.view.name.player()
-	switch i, templates := g.templateIndex(r.Template), g.view.templates; {
+	r.GroupName = g.Name
+	r.GroupNamedBy = g.view.name.player()
+	templates := g.view.templates
+	i := g.templateIndex(r.Template)
+	switch {
 	case i >= 0:
 		t := templates[i]
-		r.TemplateTitle, r.User = t.Title, t.pictureBy.player()
+		r.TemplateTitle = t.Title
+		r.User = t.pictureBy.player()
 		// A text may be in the title or in the picture, so such a report is about the later change.
 		if r.Reason != reasonPicture && t.Title != "" && t.titleBy.edit > t.pictureBy.edit {
 			r.User = t.titleBy.player()
@@ -152,14 +171,17 @@ func (g *group) blame(r *board.Report) bool {
 }
 
 // PlanRemoval counts what would change if removed took the place of Moderation.Removed.
-func (s *Service) PlanRemoval(ctx context.Context, removed func(user board.UserID, madeAtMs int64) bool) (board.GroupChanges, error) {
+func (s *Service) PlanRemoval(
+	ctx context.Context, removed func(user board.UserID, madeAtMs int64) bool,
+) (board.GroupChanges, error) {
 	if err := s.awaitLoaded(ctx); err != nil {
 		return board.GroupChanges{}, err
 	}
 	return read(s, func(st *state) (changes board.GroupChanges) {
-		planned := judge{removed, st.moderation.Reversed}
+		planned := judge{removed: removed, reversed: st.moderation.Reversed}
 		for _, g := range st.all {
-			switch now, then := g.view, g.viewBy(planned); {
+			now, then := g.view, g.viewBy(planned)
+			switch {
 			case now.shown != then.shown:
 				changes.Groups++
 			case now.shown:
@@ -174,14 +196,17 @@ func (s *Service) PlanRemoval(ctx context.Context, removed func(user board.UserI
 }
 
 // countChanged returns how many templates are only in one of the lists, or differ between them.
-func countChanged(a, b []authored) int {
-	both, changed := slices.Concat(a, b), map[string]bool{}
-	slices.SortFunc(both, func(x, y authored) int { return cmp.Compare(x.ID, y.ID) })
-	for i, t := range both {
-		changed[t.ID] = true
-		if i > 0 && t.Template == both[i-1].Template {
-			delete(changed, t.ID)
-		}
+func countChanged(before, after []authored) int {
+	old := map[string]board.Template{}
+	for _, t := range before {
+		old[t.ID] = t.Template
 	}
-	return len(changed)
+	changed := 0
+	for _, t := range after {
+		if old[t.ID] != t.Template {
+			changed++
+		}
+		delete(old, t.ID)
+	}
+	return changed + len(old)
 }
