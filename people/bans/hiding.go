@@ -49,7 +49,9 @@ func (h *Hiding) RemovedSince(user board.UserID, sinceMs int64) bool {
 // Reversed reports whether the undo of a moderator reverses their decision about a group.
 func (h *Hiding) Reversed(by string, decidedAtMs int64) bool {
 	d := decision{by: by, atMs: decidedAtMs}
-	return h.anyAction(board.UserID(by), func(a *hidingAction) bool { return !a.undone && d.isReversedBy(a.BulkAction) })
+	return h.anyAction(board.UserID(by), func(a *hidingAction) bool {
+		return !a.undone && d.isReversedBy(a.BulkAction)
+	})
 }
 
 // anyAction reports whether one of the actions about a user matches.

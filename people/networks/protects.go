@@ -7,7 +7,8 @@ func Protects(c *store.Commit) bool {
 	if c.Rows[0].Key != stateRow.Key {
 		return false
 	}
-	before, after := decode[state](c.Expected), decode[state](c.Rows[0].Value)
+	before := decode[state](c.Expected)
+	after := decode[state](c.Rows[0].Value)
 	for id, untilMs := range after.Closed {
 		if untilMs > before.Closed[id] {
 			return true

@@ -16,7 +16,8 @@ type row[T state | record] store.ClaimKey
 
 // read returns the row's value and its bytes.
 func (r row[T]) read(ctx context.Context, st store.Store) (value T, stored []byte, err error) {
-	if stored, err = store.ClaimKey(r).Read(ctx, st); err != nil {
+	stored, err = store.ClaimKey(r).Read(ctx, st)
+	if err != nil {
 		return value, nil, fmt.Errorf("networks: read: %w", err)
 	}
 	return decode[T](stored), stored, nil
@@ -35,10 +36,11 @@ func (r row[T]) update(ctx context.Context, st store.Store, change func(*T) erro
 		value = decode[T](current)
 		before := encode(value)
 		refusal = change(&value)
-		if after := encode(value); refusal == nil && !bytes.Equal(before, after) {
-			return after
+		after := encode(value)
+		if refusal != nil || bytes.Equal(before, after) {
+			return nil
 		}
-		return nil
+		return after
 	})
 	switch {
 	case errors.Is(err, store.ErrUnknown):
@@ -52,7 +54,8 @@ func (r row[T]) update(ctx context.Context, st store.Store, change func(*T) erro
 // decode returns the zero value for a row that is missing or damaged, so the next change replaces it.
 func decode[T state | record](stored []byte) (value T) {
 	if json.Unmarshal(stored, &value) != nil {
-		return *new(T)
+		var zero T
+		return zero
 	}
 	return value
 }

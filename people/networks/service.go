@@ -19,7 +19,8 @@ import (
 const (
 	// pollEvery is how often a node reads the state, and deletes what has expired in it.
 	pollEvery = time.Second
-	// trustedFor is how long a node keeps using its copy of the state while reads fail. After that, it lets all newcomers in.
+	// trustedFor is how long a node keeps using its copy of the state while reads fail.
+	// After that, it lets all newcomers in.
 	trustedFor = 10 * time.Second
 	// storeTimeout limits one poll or the writing of one record. Both are tried again later.
 	storeTimeout = 5 * time.Second
@@ -57,12 +58,16 @@ type knownState struct {
 	readAt time.Time
 }
 
-// Open reads the state and starts the service. If the store fails, the service starts with all networks open. ctx bounds the reading.
+// Open reads the state and starts the service. ctx bounds the reading.
+// If the store fails, the service starts with all networks open.
 func Open(ctx context.Context, cfg Config) *Service {
 	s := &Service{
-		cfg: cfg, changing: make(chan struct{}, 1),
-		newcomers: make(chan arrival, queueMax), returning: make(chan arrival, queueMax),
-		signIns: newCache(signInsMax), dueMs: newCache(cmp.Or(cfg.CachedPlayers, cachedPlayersDefault)),
+		cfg:       cfg,
+		changing:  make(chan struct{}, 1),
+		newcomers: make(chan arrival, queueMax),
+		returning: make(chan arrival, queueMax),
+		signIns:   newCache(signInsMax),
+		dueMs:     newCache(cmp.Or(cfg.CachedPlayers, cachedPlayersDefault)),
 	}
 	s.known.Store(&knownState{})
 	_ = s.poll(ctx) // if the failure lasts, the worker reports it
@@ -83,10 +88,12 @@ func Open(ctx context.Context, cfg Config) *Service {
 func (s *Service) Close() {
 	s.stopWorkers()
 	if err := s.flush(); err != nil {
-		s.cfg.Log.Warn("stopped before the networks of some players were recorded: their next placement does that", "error", err)
+		s.cfg.Log.Warn("stopped before the networks of some players were recorded: their next placement does that",
+			"error", err)
 	}
 }
 
+// poll reads the state, and deletes what has expired in it.
 func (s *Service) poll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
@@ -102,7 +109,10 @@ func (s *Service) changeState(ctx context.Context, change func(st *state, nowMs 
 	return s.changeStateIn(ctx, s.cfg.Store, change)
 }
 
-func (s *Service) changeStateIn(ctx context.Context, in store.Store, change func(*state, int64) error) (*state, error) {
+// changeStateIn is like changeState, but writes through the given store.
+func (s *Service) changeStateIn(
+	ctx context.Context, in store.Store, change func(st *state, nowMs int64) error,
+) (*state, error) {
 	select {
 	case s.changing <- struct{}{}:
 		defer func() { <-s.changing }()
@@ -113,17 +123,21 @@ func (s *Service) changeStateIn(ctx context.Context, in store.Store, change func
 	if err != nil {
 		return nil, err
 	}
-	s.known.Store(&knownState{st, time.Now()})
+	s.known.Store(&knownState{state: st, readAt: time.Now()})
 	return &st, nil
 }
 
-// CloseNetwork refuses newcomers from a network until a time in Unix milliseconds. 0 opens it again. Other nodes follow within pollEvery.
+// CloseNetwork refuses newcomers from a network until a time in Unix milliseconds. 0 opens it again.
+// Other nodes follow within pollEvery.
 // The error wraps board.ErrRefused if the ID is invalid, or if too many networks are closed.
 func (s *Service) CloseNetwork(ctx context.Context, network string, untilMs int64) error {
 	if !isID(network) {
-		return fmt.Errorf("%w: %.40q is not the ID of a network. Take it from the list of painters", board.ErrRefused, network)
+		return fmt.Errorf("%w: %.40q is not the ID of a network. Take it from the list of painters",
+			board.ErrRefused, network)
 	}
-	_, err := s.changeState(ctx, func(st *state, nowMs int64) error { return st.setClosed(network, untilMs, nowMs) })
+	_, err := s.changeState(ctx, func(st *state, nowMs int64) error {
+		return st.setClosed(network, untilMs, nowMs)
+	})
 	return err
 }
 
@@ -145,7 +159,8 @@ func (s *Service) ClosedUntil(ctx context.Context, network string) (int64, error
 
 // RefusedUntil is like ClosedUntil, but takes a newcomer's address prefix instead of an ID. It reads only memory.
 func (s *Service) RefusedUntil(network netip.Prefix) (untilMs int64) {
-	known, now := s.known.Load(), time.Now()
+	known := s.known.Load()
+	now := time.Now()
 	if len(known.Closed) == 0 || now.Sub(known.readAt) > trustedFor {
 		return 0
 	}

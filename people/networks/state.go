@@ -38,6 +38,7 @@ type state struct {
 
 var stateRow = row[state]{Partition: store.Claims(0), Key: store.NetworkPrefix + "state"}
 
+// salt is the random part of the key from which IDs are derived.
 type salt struct {
 	Random string `json:"random"`
 	MadeMs int64  `json:"made_ms"`
@@ -50,6 +51,7 @@ func (s salt) id(key []byte, network netip.Prefix) string {
 	return hex.EncodeToString(h.Sum(nil)[:idBytes])
 }
 
+// isID reports whether a text has the form of a network's ID.
 func isID(text string) bool {
 	raw, _ := hex.DecodeString(text)
 	return len(raw) == idBytes && hex.EncodeToString(raw) == text
@@ -83,8 +85,10 @@ func (st *state) setClosed(id string, untilMs, nowMs int64) error {
 		st.Closed = map[string]int64{}
 	}
 	st.Closed[id] = untilMs
-	if st.expire(nowMs); len(st.Closed) > closedMax {
-		return fmt.Errorf("%w: %d networks are closed already. Leave this one open, and set a room code instead", board.ErrRefused, closedMax)
+	st.expire(nowMs)
+	if len(st.Closed) > closedMax {
+		return fmt.Errorf("%w: %d networks are closed already. Leave this one open, and set a room code instead",
+			board.ErrRefused, closedMax)
 	}
 	return nil
 }
@@ -94,7 +98,9 @@ func (st *state) setClosed(id string, untilMs, nowMs int64) error {
 //
 // Set keepOwn if the other board lacks some of the restored board's history. It then only adds to the state.
 // CarryState skips a state that it cannot read, and calls unreadable.
-func CarryState(ctx context.Context, from, to store.Store, keepOwn bool, unreadable func(error)) (closed int, _ error) {
+func CarryState(
+	ctx context.Context, from, to store.Store, keepOwn bool, unreadable func(error),
+) (closed int, _ error) {
 	other, stored, err := stateRow.read(ctx, from)
 	if err != nil {
 		unreadable(err)
@@ -103,7 +109,7 @@ func CarryState(ctx context.Context, from, to store.Store, keepOwn bool, unreada
 		return 0, nil
 	}
 	_, err = stateRow.update(ctx, to, func(st *state) error {
-		closed = 0
+		closed = 0 // this function runs again after a conflict
 		for id, untilMs := range other.Closed {
 			if untilMs > st.Closed[id] {
 				closed++

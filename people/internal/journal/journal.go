@@ -1,7 +1,9 @@
 // Package journal runs a journal that every node keeps in memory, and that any node may append to.
 //
-// A service owns the state, the encoding of the records, and the decisions. A Journal runs those decisions one at a time,
-// commits their records, and applies the records of all nodes in one order. Begin with Journal.Submit.
+// A service owns the state, the encoding of the records, and the decisions. A Journal runs those decisions one at a
+// time, commits their records, and applies the records of all nodes in one order.
+//
+// Begin with Journal.Submit.
 package journal
 
 import (
@@ -17,7 +19,8 @@ import (
 // PollEvery is how often a service calls Poll.
 const PollEvery = 400 * time.Millisecond
 
-// Queue is where a decision waits. Neither queue has priority. Each has its own limit, so a flood in one cannot block the other.
+// Queue is where a decision waits. Neither queue has priority.
+// Each has its own limit, so a flood in one cannot block the other.
 type Queue int
 
 // The queues of a Journal.
@@ -31,7 +34,7 @@ type Decision[R any] func() (*R, error)
 
 // Config describes a journal whose records have the type R.
 type Config[R any] struct {
-	Name      string // begins the errors
+	Name      string // the prefix of its errors
 	Store     store.Store
 	Partition store.Partition
 	Owner     store.Owner // of this node's commits
@@ -54,9 +57,9 @@ type Journal[R any] struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	queues  map[Queue]chan request[R]
-	polls   chan chan<- error
-	loaded  chan struct{}
-	version uint64 // of the last record that was applied
+	polls   chan chan<- error // each poll sends the channel for its outcome
+	loaded  chan struct{}     // see Loaded
+	version uint64            // of the last record that was applied
 }
 
 // request is a decision that waits in a queue.
@@ -107,7 +110,7 @@ func (j *Journal[R]) run() {
 func (j *Journal[R]) Submit(ctx context.Context, queue Queue, decide Decision[R]) error {
 	done := make(chan error, 1)
 	select {
-	case j.queues[queue] <- request[R]{decide, done}:
+	case j.queues[queue] <- request[R]{decide: decide, done: done}:
 		return j.Await(ctx, done)
 	default:
 		return board.ErrRegistryBusy

@@ -32,7 +32,8 @@ func (j *Journal[R]) execute(decide Decision[R]) error {
 		if err != nil {
 			return err
 		}
-		if committed, err := j.commit(value); err != nil || committed {
+		committed, err := j.commit(value)
+		if err != nil || committed {
 			return err
 		}
 	}
@@ -42,9 +43,11 @@ func (j *Journal[R]) execute(decide Decision[R]) error {
 // It retries until the outcome is known or the journal closes. Otherwise, a record that seemed lost could take effect
 // later on every node except this one.
 func (j *Journal[R]) commit(value []byte) (bool, error) {
+	attempt := rand.Uint64() | 1 // never 0, which means no attempt
 	commit := &store.Commit{
-		Partition: j.cfg.Partition, Rows: []store.Row{{Value: value}},
-		Head: store.Head{Version: j.version + 1, Attempt: rand.Uint64() | 1, Owner: j.cfg.Owner}, // 0 means no attempt
+		Partition: j.cfg.Partition,
+		Head:      store.Head{Version: j.version + 1, Attempt: attempt, Owner: j.cfg.Owner},
+		Rows:      []store.Row{{Value: value}},
 	}
 	var backoff Backoff
 	maybeApplied := false // the commit may have been applied, or may yet be
@@ -59,11 +62,15 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 			committed = committed || found || result.Applied
 		}
 		cancel()
-		maybeApplied = maybeApplied || answered || errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+		outcomeUnknown := errors.Is(err, store.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+		if answered || outcomeUnknown {
+			maybeApplied = true
+		}
+		unreadable := errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)
 		switch {
 		case err == nil:
 			return committed, nil
-		case answered && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)):
+		case answered && unreadable:
 			return false, err
 		case !maybeApplied:
 			return false, fmt.Errorf("%s: %w", j.cfg.Name, err)
@@ -86,7 +93,7 @@ func (j *Journal[R]) CatchUp(ctx context.Context) error {
 	return err
 }
 
-// Refresh is CatchUp, but reads nothing if the journal is loaded and no other node can write it.
+// Refresh is like CatchUp, but reads nothing if the journal is loaded and no other node can write it.
 func (j *Journal[R]) Refresh() error {
 	if j.IsLoaded() && !j.cfg.Store.Capabilities().Shared {
 		return nil
