@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/store"
 )
@@ -19,7 +20,7 @@ type Carried struct {
 	ClosedNetworks                     int
 	Reports                            int // that the staff has settled or dismissed
 	Names                              int // claims and invites
-	Corrections                        []Correction
+	Corrections                        []corrections.Correction
 
 	// SourceIsBehind is set if the target had events that the source lacks. So the source is older, or unrelated.
 	SourceIsBehind bool

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store"
 )
@@ -140,7 +141,7 @@ func (c *Carried) count(e *event.Event, removals map[string]bool) {
 	case event.RoomSet:
 		c.RoomCodes++
 	case event.Corrected:
-		c.Corrections = append(c.Corrections, Correction{Corrected: body, AtMs: e.AtMs})
+		c.Corrections = append(c.Corrections, corrections.Correction{Corrected: body, AtMs: e.AtMs})
 	case event.ReportHandled:
 		closedByStaff := body.Report.Job == "" && body.Report.State != board.ReportOpen // the others follow from jobs
 		if closedByStaff {

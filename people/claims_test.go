@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/people/internal/gate"
 	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -206,7 +207,7 @@ func TestFloodOfClaimsIsRefusedAndLogged(t *testing.T) {
 		var busy atomic.Int64
 		var wg sync.WaitGroup
 		const excess = 50
-		for i := range claimsWaitingMax + excess {
+		for i := range gate.WaitingMax + excess {
 			wg.Go(func() {
 				if _, err := s.Names.Claim(t.Context(), visitor(i+1, board.UserID(fmt.Sprint("player ", i)))); errors.Is(err, board.ErrRegistryBusy) {
 					busy.Add(1)
@@ -216,7 +217,7 @@ func TestFloodOfClaimsIsRefusedAndLogged(t *testing.T) {
 			})
 		}
 		wg.Wait()
-		if got := len(entries(t, s)); busy.Load() != excess || got != 1+claimsWaitingMax || logs.Count("try again") != 1 {
+		if got := len(entries(t, s)); busy.Load() != excess || got != 1+gate.WaitingMax || logs.Count("try again") != 1 {
 			t.Errorf("%d refused, %d names, and the log says: %s", busy.Load(), got, logs)
 		}
 	})

@@ -1,5 +1,5 @@
 // Package people records who has which name, link and role. Its Service also hands out the services of the packages
-// reports, bans and level, because all of them store their events in one journal.
+// reports, bans, room, corrections and level, because all of them store their events in one journal.
 //
 // The rest of a node knows a user only by a board.UserID, which never changes. This package adds these terms:
 //

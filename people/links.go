@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/gate"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/level"
@@ -21,7 +22,7 @@ type Links struct {
 	level     *level.Service
 	reserver  *reserver
 	changer   *personChanger
-	gate      *claimGate
+	gate      *gate.Gate
 	signIn    string
 }
 
@@ -74,7 +75,7 @@ func (l *Links) recordFirstUse(ctx context.Context, invite *board.NameEntry, gue
 	if invite.User != "" {
 		return l.journal.Submit(ctx, event.PublicQueue, decide)
 	}
-	return l.gate.run(ctx, invite.ID, func(ctx context.Context) error {
+	return l.gate.Run(ctx, invite.ID, func(ctx context.Context) error {
 		if _, err := l.journal.DryRun(decide); err != nil { // a reservation cannot be undone
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/gate"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/level"
@@ -22,7 +23,7 @@ type Names struct {
 	level     *level.Service
 	reserver  *reserver
 	changer   *personChanger
-	gate      *claimGate
+	gate      *gate.Gate
 	signIn    string
 }
 
@@ -42,7 +43,7 @@ func (n *Names) Claim(ctx context.Context, c board.Claim) (board.NameEntry, erro
 		}
 	}
 	var entry board.NameEntry
-	err := n.gate.run(ctx, string(c.User), func(ctx context.Context) (err error) {
+	err := n.gate.Run(ctx, string(c.User), func(ctx context.Context) (err error) {
 		if c.Account != "" {
 			entry, err = n.claimForAccount(ctx, &c)
 		} else {

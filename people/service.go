@@ -9,11 +9,14 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/bans"
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/people/internal/event"
+	"github.com/placed-board/placed/people/internal/gate"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/people/reports"
+	"github.com/placed-board/placed/people/room"
 	"github.com/placed-board/placed/store"
 )
 
@@ -50,13 +53,13 @@ type Service struct {
 	Links     *Links // uses, replaces and revokes links
 	Roles     *Roles
 	Erasures  *Erasures
-	Room      *Room // the code that new players need
+	Room      *room.Service // the code that new players need
 
 	Reports     *reports.Service
 	Bans        *bans.History
-	Bulk        *bans.Bulk   // removals and undos
-	Hiding      *bans.Hiding // what those hide
-	Corrections *Corrections // of finished events
+	Bulk        *bans.Bulk           // removals and undos
+	Hiding      *bans.Hiding         // what those hide
+	Corrections *corrections.Service // of finished events
 	Level       *level.Service
 
 	cfg         Config
@@ -114,7 +117,7 @@ func load(ctx context.Context, cfg Config) (*Service, error) {
 func (s *Service) connect() {
 	cfg, j, reg := s.cfg, s.journal, s.state.registry
 	table := rows.NewTable(cfg.Store, cfg.CachedRows)
-	gate := newClaimGate(cfg.Log)
+	claimGate := gate.New(cfg.Log)
 	lvl := level.NewService(level.Config{
 		Store:              cfg.Store,
 		Journal:            j,
@@ -128,25 +131,25 @@ func (s *Service) connect() {
 	s.Directory = dir
 	s.Names = &Names{
 		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
-		reserver: reserver, changer: changer, gate: gate, signIn: cfg.SignIn,
+		reserver: reserver, changer: changer, gate: claimGate, signIn: cfg.SignIn,
 	}
 	s.Invites = &Invites{journal: j, registry: reg, directory: dir, reserver: reserver}
 	s.Links = &Links{
 		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
-		reserver: reserver, changer: changer, gate: gate, signIn: cfg.SignIn,
+		reserver: reserver, changer: changer, gate: claimGate, signIn: cfg.SignIn,
 	}
 	s.Roles = &Roles{journal: j, registry: reg, directory: dir, level: lvl, reserver: reserver, links: s.Links}
 	s.Erasures = &Erasures{
 		journal: j, registry: reg, rows: table, directory: dir,
 		changer: changer, store: cfg.Store, wake: make(chan struct{}, 1),
 	}
-	s.Room = &Room{journal: j, state: &s.state.room}
+	s.Room = room.NewService(j, &s.state.room)
 
 	s.Reports = reports.NewService(j, s.state.reports, dir)
 	s.Bans = bans.NewHistory(j, s.state.bans)
 	s.Bulk = bans.NewBulk(j, s.state.bans, s.state.reports)
 	s.Hiding = bans.NewHiding(j, s.state.bans)
-	s.Corrections = &Corrections{journal: j, state: &s.state.corrections, boardCreatedMs: cfg.CreatedMs}
+	s.Corrections = corrections.NewService(j, &s.state.corrections, cfg.CreatedMs)
 	s.Level = lvl
 }
 

@@ -2,10 +2,12 @@ package people
 
 import (
 	"github.com/placed-board/placed/people/bans"
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/people/reports"
+	"github.com/placed-board/placed/people/room"
 )
 
 // state is all that a node knows from the journal's events. Each part sees every event, and picks its own kinds.
@@ -14,8 +16,8 @@ type state struct {
 	bans        *bans.State
 	reports     *reports.State
 	level       level.State
-	room        roomState
-	corrections correctionState
+	room        room.State
+	corrections corrections.State
 	actions     actionLog
 }
 
@@ -36,8 +38,8 @@ func (st *state) apply(e *event.Event) registry.Effects {
 	st.bans.Apply(e)
 	st.reports.Apply(e)
 	st.level.Apply(e)
-	st.room.apply(e)
-	st.corrections.apply(e)
+	st.room.Apply(e)
+	st.corrections.Apply(e)
 	st.actions.apply(e, st.registry) // after the registry, because it looks up the event's entries there
 	return effects
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/store"
 )
 
@@ -60,7 +60,7 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, s *app.Offline) error {
 	decisions := newestVisibility(s.People.Corrections.All(), starts)
 	for _, e := range events {
 		decision, ok := decisions[e.startMs]
-		isCorrected := slices.ContainsFunc(k.corrections, func(c people.Correction) bool { return c.EndJob == e.endJob })
+		isCorrected := slices.ContainsFunc(k.corrections, func(c corrections.Correction) bool { return c.EndJob == e.endJob })
 		isHidden := history.Event{EndJob: e.endJob}.Hidden(s.People.Corrections)
 		if ok && *decision.Hidden && !isHidden {
 			err := k.hide(ctx, s, e, decision)
@@ -93,7 +93,7 @@ func (k *keeper) readStarts(ctx context.Context) eventStarts {
 }
 
 // of returns the start of a corrected event. 0.4.0 does not store it with the correction.
-func (starts eventStarts) of(c people.Correction) (startMs int64, known bool) {
+func (starts eventStarts) of(c corrections.Correction) (startMs int64, known bool) {
 	if c.StartMs != 0 {
 		return c.StartMs, true
 	}
@@ -102,9 +102,9 @@ func (starts eventStarts) of(c people.Correction) (startMs int64, known bool) {
 }
 
 // newestVisibility returns the newest decision to hide or show each event, by the event's start.
-func newestVisibility(corrections []people.Correction, starts eventStarts) map[int64]people.Correction {
-	newest := map[int64]people.Correction{}
-	for _, c := range corrections {
+func newestVisibility(all []corrections.Correction, starts eventStarts) map[int64]corrections.Correction {
+	newest := map[int64]corrections.Correction{}
+	for _, c := range all {
 		startMs, known := starts.of(c)
 		if known && c.Hidden != nil && c.AtMs >= newest[startMs].AtMs {
 			newest[startMs] = c
@@ -114,7 +114,7 @@ func newestVisibility(corrections []people.Correction, starts eventStarts) map[i
 }
 
 // hide repeats a decision for an event that another job has ended, or none.
-func (k *keeper) hide(ctx context.Context, s *app.Offline, e event, decision people.Correction) error {
+func (k *keeper) hide(ctx context.Context, s *app.Offline, e event, decision corrections.Correction) error {
 	if e.endJob == "" {
 		if err := endEvent(ctx, s, e.number, decision.By); err != nil {
 			return err

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/store"
 )
 
@@ -32,11 +33,11 @@ type keeper struct {
 	report *Report
 	log    *slog.Logger
 
-	backupKey   *app.KeyHash        // the hash of the backup's own session key; may be nil
-	corrections []people.Correction // of finished events; those that the new board has got
-	lostJobs    map[uint64]bool     // the newer clears and stamps, by number
-	reopened    bool                // the new board is open, although a newer one is closed
-	endedEvent  bool                // the restore has ended the new board's current event
+	backupKey   *app.KeyHash             // the hash of the backup's own session key; may be nil
+	corrections []corrections.Correction // of finished events; those that the new board has got
+	lostJobs    map[uint64]bool          // the newer clears and stamps, by number
+	reopened    bool                     // the new board is open, although a newer one is closed
+	endedEvent  bool                     // the restore has ended the new board's current event
 }
 
 // keep first copies the decisions of the newer boards. Then it runs the new board without a server, until they have

@@ -1,4 +1,7 @@
-package people
+// Package gate limits how many claims of names a node writes at once, and how many may wait.
+//
+// Begin with Gate.Run.
+package gate
 
 import (
 	"context"
@@ -12,41 +15,42 @@ import (
 )
 
 const (
-	// claimsAtOnce is how many claims a node writes at once. The store's other commit slots stay free for placements.
-	claimsAtOnce = 16
-	// claimsWaitingMax is how many claims may wait or run. More are refused with board.ErrRegistryBusy.
-	claimsWaitingMax = 1024
+	// atOnce is how many claims a node writes at once. The store's other commit slots stay free for placements.
+	atOnce = 16
+	// WaitingMax is how many claims may wait or run. More are refused with board.ErrRegistryBusy.
+	WaitingMax = 1024
 	// floodWarnEvery is how often the log warns of such refusals.
 	floodWarnEvery = time.Minute
 )
 
-// claimGate limits the claims of a node. Those with the same key run one after the other,
+// Gate limits the claims of a node. Those with the same key run one after the other,
 // so one visitor cannot reserve many names at once.
-type claimGate struct {
+type Gate struct {
 	log      *slog.Logger
 	seed     maphash.Seed
-	slots    [claimsAtOnce]chan struct{} // each is a lock, with capacity 1
-	inside   atomic.Int64                // claims that wait or run
+	slots    [atOnce]chan struct{} // each is a lock, with capacity 1
+	inside   atomic.Int64          // claims that wait or run
 	warnedMs atomic.Int64
 }
 
-func newClaimGate(log *slog.Logger) *claimGate {
-	g := &claimGate{log: log, seed: maphash.MakeSeed()}
+// New returns a gate that warns in the log when it refuses claims.
+func New(log *slog.Logger) *Gate {
+	g := &Gate{log: log, seed: maphash.MakeSeed()}
 	for i := range g.slots {
 		g.slots[i] = make(chan struct{}, 1)
 	}
 	return g
 }
 
-// run waits for the key's slot, and calls f.
+// Run waits for the key's slot, and calls f.
 // Once f has begun, it gets journal.CommitTimeout even if ctx ends, because it may be half done.
-func (g *claimGate) run(ctx context.Context, key string, f func(context.Context) error) error {
+func (g *Gate) Run(ctx context.Context, key string, f func(context.Context) error) error {
 	inside := g.inside.Add(1)
 	defer g.inside.Add(-1)
-	if inside > claimsWaitingMax {
+	if inside > WaitingMax {
 		return g.refuse()
 	}
-	slot := g.slots[maphash.String(g.seed, key)%claimsAtOnce]
+	slot := g.slots[maphash.String(g.seed, key)%atOnce]
 	select {
 	case slot <- struct{}{}:
 		defer func() { <-slot }()
@@ -59,7 +63,7 @@ func (g *claimGate) run(ctx context.Context, key string, f func(context.Context)
 }
 
 // refuse returns board.ErrRegistryBusy, and logs a warning if one is due.
-func (g *claimGate) refuse() error {
+func (g *Gate) refuse() error {
 	nowMs := time.Now().UnixMilli()
 	lastMs := g.warnedMs.Load()
 	due := nowMs-lastMs >= floodWarnEvery.Milliseconds()

@@ -1,4 +1,10 @@
-package people
+// Package corrections keeps the hosts' changes of finished events: new titles, and which events are hidden.
+// It stores them in the journal of package people.
+//
+// A finished event is a period of play on the board. It is known by the ID of the job that has ended it.
+//
+// Begin with Service.Correct.
+package corrections
 
 import (
 	"cmp"
@@ -8,12 +14,16 @@ import (
 	"github.com/placed-board/placed/people/internal/event"
 )
 
-// Corrections keeps the hosts' changes of finished events: new titles, and which events are hidden.
-// Here, "event" means a period of play on the board. It is known by the ID of the job that has ended it.
-type Corrections struct {
+// Service keeps the corrections for one node. It is safe for concurrent use.
+type Service struct {
 	journal        *event.Journal
-	state          *correctionState // guarded by the journal's lock
+	state          *State // guarded by the journal's lock
 	boardCreatedMs int64
+}
+
+// NewService returns a service. The caller applies the journal's events to the state.
+func NewService(journal *event.Journal, state *State, boardCreatedMs int64) *Service {
+	return &Service{journal: journal, state: state, boardCreatedMs: boardCreatedMs}
 }
 
 // Correction is a stored change of a finished event.
@@ -22,12 +32,14 @@ type Correction struct {
 	AtMs int64
 }
 
-type correctionState struct {
+// State holds the corrections in the journal so far. The zero value holds none.
+type State struct {
 	all      []Correction                     // in the order of the journal
 	byEndJob map[string]board.EventCorrection // the sum of each event's corrections
 }
 
-func (st *correctionState) apply(e *event.Event) {
+// Apply applies the journal's next event.
+func (st *State) Apply(e *event.Event) {
 	c, ok := e.Body.(event.Corrected)
 	if !ok {
 		return
@@ -45,32 +57,32 @@ func (st *correctionState) apply(e *event.Event) {
 
 // Correct stores a correction of the event that a job has ended. previousEndMs is 0 for the board's first event.
 // The caller has used feature.EventCorrections.
-func (c *Corrections) Correct(
+func (s *Service) Correct(
 	ctx context.Context, previousEndMs int64, end board.Job, change board.EventCorrection, by, why string,
 ) error {
 	corrected := event.Corrected{
 		EndJob:          end.ID,
 		Number:          end.EndsEvent,
-		StartMs:         cmp.Or(previousEndMs, c.boardCreatedMs),
+		StartMs:         cmp.Or(previousEndMs, s.boardCreatedMs),
 		EventCorrection: change,
 		By:              by,
 		Why:             why,
 	}
-	return c.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	return s.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		return event.New(nowMs, corrected), nil
 	})
 }
 
 // All returns all corrections, also of events that this board lacks. Callers must not change the list.
-func (c *Corrections) All() []Correction {
-	c.journal.RLock()
-	defer c.journal.RUnlock()
-	return c.state.all
+func (s *Service) All() []Correction {
+	s.journal.RLock()
+	defer s.journal.RUnlock()
+	return s.state.all
 }
 
 // EventCorrection returns the sum of the corrections of the event that a job has ended.
-func (c *Corrections) EventCorrection(endJob string) board.EventCorrection {
-	c.journal.RLock()
-	defer c.journal.RUnlock()
-	return c.state.byEndJob[endJob]
+func (s *Service) EventCorrection(endJob string) board.EventCorrection {
+	s.journal.RLock()
+	defer s.journal.RUnlock()
+	return s.state.byEndJob[endJob]
 }

@@ -1,0 +1,52 @@
+// Package room keeps the room code, which is a shared password for new players. Nodes derive the code from a random
+// seed, which is stored in the journal of package people.
+//
+// Begin with Service.Set.
+package room
+
+import (
+	"context"
+
+	"github.com/placed-board/placed/people/internal/event"
+)
+
+// Service keeps the seed for one node. It is safe for concurrent use.
+type Service struct {
+	journal *event.Journal
+	state   *State // guarded by the journal's lock
+}
+
+// NewService returns a service. The caller applies the journal's events to the state.
+func NewService(journal *event.Journal, state *State) *Service {
+	return &Service{journal: journal, state: state}
+}
+
+// State is the seed after the journal's events so far. The zero value is the state before the first event.
+type State struct {
+	seed string
+}
+
+// Apply applies the next event.
+func (st *State) Apply(e *event.Event) {
+	if set, ok := e.Body.(event.RoomSet); ok {
+		st.seed = set.Seed
+	}
+}
+
+// Seed returns the seed of the code, or "" if the room needs no code.
+func (s *Service) Seed() string {
+	s.journal.RLock()
+	defer s.journal.RUnlock()
+	return s.state.seed
+}
+
+// Set makes a new room code if on is true, and otherwise turns the code off.
+func (s *Service) Set(ctx context.Context, on bool, by, why string) error {
+	set := event.RoomSet{By: by, Why: why}
+	if on {
+		set.Seed = event.NewID() // a counter would bring old codes back after a restore
+	}
+	return s.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+		return event.New(nowMs, set), nil
+	})
+}
