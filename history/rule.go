@@ -23,8 +23,8 @@ import (
 //     A tile that already had colour 0 has no such record, so there it takes effect at the job's start.
 //   - A stamp is like a clear, with colours. It has a record on every tile that it covers.
 //   - What rollbacks and undos write is not public. These writes only make the board show what this rule says.
-//   - What a job has written that the rule does not know is public, unless an active rollback of everybody's
-//     placements selects it.
+//   - The rule may lack a job, such as one that is newer than the rule. What that job has written is public,
+//     unless an active rollback of everybody's placements selects it.
 //
 // So the order of rollbacks makes no difference. A placement that two rollbacks select returns when both are undone.
 type Rule struct {

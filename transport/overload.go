@@ -70,7 +70,7 @@ func (a *admission) recordRefusal(r *http.Request, class limit.Class) {
 	case class == limit.Placing:
 		a.clients.RecordRefusal(limit.Placements, limit.GateSlots, nil)
 	default:
-		a.clients.RecordRefusal(limit.Processors, limit.GateSlots, nil)
+		a.clients.RecordRefusal(limit.OtherRequests, limit.GateSlots, nil)
 	}
 }
 

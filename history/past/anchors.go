@@ -23,7 +23,7 @@ const anchorSegmentsMax = 32
 // anchor is a placement that new jobs have not affected: its tile's patches are still right from its time on.
 // A placement is an anchor if it meets these conditions:
 //   - It is public, and comes after all placements of the tile that new jobs hide or show again.
-//   - It was in the journal before those jobs began. So they saw it, and have not written the tile.
+//   - It was in the journal before those jobs began. So they found the tile painted over, and left it alone.
 //   - No later placement in the journal has an earlier time.
 type anchor struct {
 	version uint64 // of its commit

@@ -47,7 +47,7 @@ func (b *block) markNewJobs(
 	var state *store.BlockState // it is read when the first job needs it
 	for i := old.Jobs; i < len(rule.Jobs()); i++ {
 		job := &rule.Jobs()[i]
-		isUndo := job.Undoes != 0
+		isUndo := job.Undoes != 0 // it affects what its original job did, which affectedBy looks up
 		if !isUndo && !job.Rect.Overlaps(b.id.Rect()) {
 			continue
 		}

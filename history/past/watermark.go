@@ -49,7 +49,7 @@ func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) 
 		return last, nil
 	}
 	byShard := make([]int64, board.Shards)
-	// Even the embedded store gets many readers here, because reading a head may wait for a commit.
+	// Reading a head may wait for a commit. So use sharedReaders with any store, also the embedded one.
 	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) (err error) {
 		byShard[shard], err = shardSettledBeforeMs(ctx, p.store, shard, now)
 		return err

@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// While people paint, the counter pauses for as long as it works.
+// While people paint, the counter works half of the time: after each slice of work, it pauses equally long.
 const (
 	workSlice = 5 * time.Millisecond // how long it works between two pauses
 	busyFor   = time.Second          // how long the board counts as busy after a change. No pause is longer
@@ -175,7 +175,7 @@ func (c *counter) rank(ctx context.Context, roundBegan time.Time) error {
 	}
 	settings := c.feed.Settings()
 	var closedMs int64 // stays 0 unless the event has closed
-	// A new board that its host has closed before anybody painted has no result yet.
+	// Ignore a closing while nobody has painted: the event has not begun, so its rankings are not final.
 	if closing != nil && !c.tally.counts.Empty() {
 		settings = *closing
 		closedMs = closing.AtMs

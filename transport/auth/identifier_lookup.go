@@ -25,8 +25,8 @@ func (i *Identifier) lookUp(r *http.Request, who Identity) (Identity, error) {
 	defer cancel()
 	var entry board.NameEntry
 	var err error
-	onlyUsesName := !who.hasEntry() && !who.Anonymous && !i.mode.isExternal()
-	if onlyUsesName { // another user may own that name by now
+	lookUpByName := !who.hasEntry() && !who.Anonymous && !i.mode.isExternal()
+	if lookUpByName { // another user may own that name by now
 		who.watchForClaim = !who.nameOnly() && !i.clients.Of(r).Unlimited
 		entry, err = i.registry.Directory.Owner(ctx, board.Name(who.User))
 	} else {
@@ -70,7 +70,7 @@ func (i *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr er
 		return who, nil
 	}
 
-	// If anybody has or had this name, the entry names that user instead.
+	// Even with ErrEntryUnknown, entry.User is set: to the user who has or had this name, or else to the name itself.
 	nobodyOwnsName := errors.Is(entryErr, board.ErrEntryUnknown) && entry.User == who.User
 	switch {
 	case errors.Is(entryErr, board.ErrEntryRevoked):

@@ -25,7 +25,7 @@ const (
 	Streams        = "event_streams_max"
 	AddressStreams = "event_streams_per_address"
 	Placements     = "placements_waiting"
-	Processors     = "processors" // the Gate has refused something other than a placement
+	OtherRequests  = "processors" // the Gate has refused something other than a placement
 	Files          = "open_files" // of the operating system
 )
 
@@ -49,7 +49,7 @@ var limitAdvice = map[string]string{
 		"To allow more, start placed with a higher --event-streams-per-address",
 	Placements: "placements are refused: they come faster than this node can save them. " +
 		"Lengthen the cooldown, or give the node more cores or a faster store",
-	Processors: "people are turned away: this node is overloaded. " +
+	OtherRequests: "people are turned away: this node is overloaded. " +
 		"Lengthen the cooldown, or give the node more cores or a faster store",
 	Files: "people are turned away: this process may not open more files and sockets. " +
 		"Raise ulimit -n, or LimitNOFILE of the systemd unit, and restart",

@@ -51,7 +51,7 @@ type Source interface {
 	// SettingsAt returns the settings that were active at a time.
 	SettingsAt(ctx context.Context, atMs int64) (board.Settings, error)
 	// RuleVersion returns the version of the rule. It is quick.
-	// The version changes whenever a job or an open area may have changed what is public.
+	// It changes with each job, and when a change of the area that players see may change what is public.
 	RuleVersion(ctx context.Context) (int, error)
 	// Fingerprints returns the fingerprints of the painted blocks that overlap an area.
 	Fingerprints(
