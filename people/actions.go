@@ -35,8 +35,9 @@ func (l *actionLog) apply(e *event.Event, reg *registry.Registry) {
 			l.latest = l.latest[1:]
 		}
 	}
-	about := func(firstID string, count int, role board.Role) board.Action {
-		return board.Action{Name: reg.ByID(firstID).User, Count: count, Role: role}
+	// about describes a change to count entries. It names the user of the first one.
+	about := func(firstEntryID string, count int, role board.Role) board.Action {
+		return board.Action{Name: reg.ByID(firstEntryID).User, Count: count, Role: role}
 	}
 	switch body := e.Body.(type) {
 	case event.Created:
@@ -69,7 +70,7 @@ func (l *actionLog) apply(e *event.Event, reg *registry.Registry) {
 		add(kind, body.By, body.Why, board.Action{})
 	case event.Corrected:
 		for _, kind := range correctionKinds(body.EventCorrection) {
-			add(kind, body.By, body.Why, board.Action{Count: body.Number})
+			add(kind, body.By, body.Why, board.Action{Count: body.Number}) // here, Count is the finished event's number
 		}
 	case event.LinkUsed, event.Claimed, event.Upgraded:
 		// The log does not show these.
@@ -78,7 +79,7 @@ func (l *actionLog) apply(e *event.Event, reg *registry.Registry) {
 	}
 }
 
-// correctionKinds returns what a correction does: it may rename an event, and hide or show it.
+// correctionKinds returns what a correction does: it may rename a finished event, and hide or show it.
 func correctionKinds(c board.EventCorrection) []board.ActionKind {
 	var kinds []board.ActionKind
 	if c.Title != nil {

@@ -14,7 +14,8 @@ import (
 // The functions in this file work on a board that no Service has opened.
 
 // CheckLevel returns an error that wraps store.ErrFormat if a newer release has raised the board's level.
-// A node calls it before it runs any shard or job, because those would misread the board. Open reports other errors.
+// A node calls it before it runs any shard or job, because those would misread the board.
+// It ignores all other errors, because Open reports them.
 func CheckLevel(ctx context.Context, st store.Journals) error {
 	for stored, err := range st.Journal(ctx, store.People(), 1) {
 		if err == nil && event.MayBeUpgraded(stored.Value) { // decoding all events would slow the start

@@ -42,8 +42,9 @@ func Carry(ctx context.Context, source, target store.Store, unreadable func(erro
 	return carried, err
 }
 
-// CarryRemovalEnds gives the removals that a restore has carried out again the times at which they ended on the source.
-// Otherwise they would also hide the groups and reports that their users have made since. It can be called again.
+// CarryRemovalEnds copies the end times of removals from the source. It can be called again.
+// A restore repeats the removals that the backup lacks, so they end later than they did on the source.
+// With that later time, they would also hide the groups and reports that their users have made since.
 func (s *Service) CarryRemovalEnds(ctx context.Context, source store.Store) error {
 	replaced, _ := load(ctx, Config{Store: source}) // Carry has reported any damage. The events before it still count
 	return s.Bulk.CarryEnds(ctx, replaced.Bulk)

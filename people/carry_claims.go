@@ -19,8 +19,8 @@ import (
 const (
 	// carriedPerCommit is how many rows of the largest size fit into a commit.
 	carriedPerCommit = 48
-	// A name that both boards have given out is cut to keptChars, and gets suffixChars random ones.
-	// So the suffix shows in the name's short form too.
+	// A name that both boards have given out is cut to keptChars characters, and gets suffixChars random characters.
+	// The cut makes the suffix show in the name's short form too.
 	keptChars   = 10
 	suffixChars = 6
 )
@@ -102,7 +102,7 @@ func (c *claimCarrier) copyPartition(ctx context.Context, partition store.Partit
 			break
 		}
 		if strings.HasPrefix(row.Key, store.BlobPrefix) {
-			continue // not a name
+			continue // a part of a file, such as the logo
 		}
 		batch = append(batch, row)
 		if len(batch) == carriedPerCommit {
@@ -171,7 +171,8 @@ func (c *claimCarrier) prepareBatch(
 	return missing, nil
 }
 
-// passOnRestrictions changes the target's older copy of a claim, so that its address does not become a proof again.
+// passOnRestrictions updates the target's older copy of a claim. If the source has stopped accepting the claim's
+// network address as a proof, or has noted that the address was used as one, the target does so too.
 func (c *claimCarrier) passOnRestrictions(ctx context.Context, user board.UserID, newer *rows.Claim) error {
 	return c.rows.ChangeClaim(ctx, user, func(older *rows.Claim) {
 		if older.Link != newer.Link {
@@ -191,12 +192,12 @@ func (c *claimCarrier) renameIfTaken(ctx context.Context, user board.UserID, nam
 	if c.directory.nameInJournal(user) != "" {
 		return nil // the name in the row no longer shows
 	}
-	inJournal := c.directory.checkFreeInJournal(name) != nil
+	takenInJournal := c.directory.checkFreeInJournal(name) != nil
 	claimed, err := c.claimedByOther(ctx, user, name)
 	if err != nil {
 		return err
 	}
-	if !inJournal && !claimed {
+	if !takenInJournal && !claimed {
 		return nil
 	}
 	return c.addSuffix(ctx, user, name)

@@ -40,7 +40,7 @@ func carryEvents(ctx context.Context, source, target store.Store, unreadable fun
 	onlyInTarget := withoutEvents(inTarget, inSource)
 	decidedMs := newestDecisions(onlyInTarget)
 	carried := Carried{SourceIsBehind: len(onlyInTarget) > 0}
-	removals := map[string]bool{}
+	removalIDs := map[string]bool{}
 	version := uint64(len(inTarget))
 	for _, e := range withoutEvents(inSource, inTarget) {
 		outdated := e.AtMs < decidedMs[subjectOf(e.Body)]
@@ -55,9 +55,9 @@ func carryEvents(ctx context.Context, source, target store.Store, unreadable fun
 		if !applied {
 			return carried, fmt.Errorf("people: event %d is there already: %w", version, store.ErrCorrupt)
 		}
-		carried.count(e.Event, removals)
+		carried.count(e.Event, removalIDs)
 	}
-	carried.Removals = len(removals)
+	carried.Removals = len(removalIDs)
 	return carried, nil
 }
 
@@ -86,9 +86,9 @@ func withoutEvents(events, others []storedEvent) []storedEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(e storedEvent) bool { return known[e.value] })
 }
 
-// finishesLostWork reports whether an event finishes bulk actions whose jobs the target lacks. Without that event,
-// they arrive as unfinished, and are carried out again (ADR 0025). Only the actions from before the target was created
-// stay finished, which after a reset is all of them.
+// finishesLostWork reports whether an event finishes bulk actions whose jobs the target lacks. Such an event is
+// not copied, so the target carries those actions out again (ADR 0025).
+// Actions from before the target was created stay finished. After a reset, that is all of them.
 func finishesLostWork(body event.Body, targetCreatedMs int64) bool {
 	finished, ok := body.(event.BulkFinished)
 	return ok && finished.ThroughMs > targetCreatedMs
@@ -123,8 +123,8 @@ func newestDecisions(events []storedEvent) map[string]int64 {
 	return decidedMs
 }
 
-// count counts a copied event. A removal may have several events, so count only adds its ID to removals.
-func (c *Carried) count(e *event.Event, removals map[string]bool) {
+// count counts a copied event. A removal may have several events, so count only adds its ID to removalIDs.
+func (c *Carried) count(e *event.Event, removalIDs map[string]bool) {
 	switch body := e.Body.(type) {
 	case event.Created:
 		c.Names += len(body.Entries)
@@ -143,13 +143,14 @@ func (c *Carried) count(e *event.Event, removals map[string]bool) {
 	case event.Corrected:
 		c.Corrections = append(c.Corrections, corrections.Correction{Corrected: body, AtMs: e.AtMs})
 	case event.ReportHandled:
-		closedByStaff := body.Report.Job == "" && body.Report.State != board.ReportOpen // the others follow from jobs
-		if closedByStaff {
+		closed := body.Report.State != board.ReportOpen
+		byJob := body.Report.Job != ""
+		if closed && !byJob {
 			c.Reports++
 		}
 	case event.BulkBegun:
 		if body.Action.Kind == board.BulkRemoval {
-			removals[body.Action.ID] = true
+			removalIDs[body.Action.ID] = true
 		} else {
 			c.Undos++
 		}

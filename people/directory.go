@@ -40,7 +40,7 @@ func isStoreError(err error) bool {
 }
 
 // Owner returns the entry of the user who has or had exactly this name.
-// If nobody has, it takes the name for the ID of a user without an entry.
+// If nobody has, it treats the name as a user ID.
 func (d *Directory) Owner(ctx context.Context, name board.Name) (board.NameEntry, error) {
 	p, err := d.find(ctx, name)
 	if err != nil {
@@ -60,9 +60,12 @@ func (d *Directory) Owner(ctx context.Context, name board.Name) (board.NameEntry
 func (d *Directory) EntryOf(ctx context.Context, user board.UserID, link string) (board.NameEntry, error) {
 	p, readErr := d.getPerson(ctx, user)
 	entry, invalid := d.newestEntry(p)
-	if readErr != nil || link == "" || entry.ID == link {
+	asExpected := link == "" || entry.ID == link
+	if readErr != nil || asExpected {
 		return entry, cmp.Or(readErr, invalid)
 	}
+
+	// The expected link may be in a newer row, or else in a newer event.
 	p, readErr = d.loadPerson(ctx, user)
 	entry, _ = d.newestEntry(p)
 	if readErr == nil && entry.ID != link {
@@ -73,7 +76,8 @@ func (d *Directory) EntryOf(ctx context.Context, user board.UserID, link string)
 }
 
 // JournalEntryOf is like EntryOf, but reads only memory, and so sees no rows.
-// Its board.ErrEntryUnknown means that nothing has ended the user's sign-ins.
+// board.ErrEntryUnknown means that the journal has neither an entry nor an erasure of the user.
+// So nothing has ended their sign-ins.
 func (d *Directory) JournalEntryOf(user board.UserID) (board.NameEntry, error) {
 	return d.newestEntry(registry.Person{User: user})
 }
@@ -136,7 +140,7 @@ func (d *Directory) LockedOut(user board.UserID) bool {
 	return d.registry.LockedOut(user)
 }
 
-// NoteNewUser takes an ID that this node has just generated at random.
+// NoteNewUser tells the cache about an ID that this node has just generated at random.
 // That user has no row, so their first requests need no read.
 func (d *Directory) NoteNewUser(user board.UserID) { d.rows.NoteMissing(rows.UserKey(user)) }
 
@@ -171,8 +175,8 @@ func (d *Directory) newestEntry(p registry.Person) (board.NameEntry, error) {
 	return described, d.registry.Check(entry, time.Now().UnixMilli())
 }
 
-// byLink returns a copy of the entry with an ID, without its name, and its person. The entry is nil if there is none.
-// If the journal has replaced a claim's entry, the result is revoked.
+// byLink returns the person whose link this is, and a copy of the link's entry. The entry is nil if there is none.
+// It has no name until describe adds it. An entry in a row counts as revoked if the journal has one of the same user.
 func (d *Directory) byLink(ctx context.Context, id string) (registry.Person, *board.NameEntry, error) {
 	if entry := d.copyFromJournal(id); entry != nil {
 		p, err := d.getPerson(ctx, entry.User)
@@ -250,9 +254,9 @@ func (d *Directory) hasRows() bool {
 
 // inParallel calls f for 0 to n-1, readsAtOnce at a time. It stops at the first error, and returns it.
 func inParallel(n int, f func(i int) error) error {
-	group, untilError := errgroup.WithContext(context.Background())
+	group, groupCtx := errgroup.WithContext(context.Background())
 	group.SetLimit(readsAtOnce)
-	for i := 0; i < n && untilError.Err() == nil; i++ {
+	for i := 0; i < n && groupCtx.Err() == nil; i++ {
 		group.Go(func() error { return f(i) })
 	}
 	return group.Wait()

@@ -97,8 +97,8 @@ func (d *Directory) UserCalled(ctx context.Context, name board.Name) (board.User
 // UserOfProvider returns the user whom an identity provider or a proxy means by a name.
 // So people keep the tiles and bans of another sign-in mode.
 //
-// Each user answers to one such name. If a name is reserved for a user who answers to another,
-// it stands for an anonymous user of its own.
+// Only one of a user's names leads to them in this way (registry.Names.AnswersTo).
+// Any other name of theirs gets a separate user, whose ID is generated from the name's hash.
 func (d *Directory) UserOfProvider(ctx context.Context, name board.UserID) (board.UserID, error) {
 	p, err := d.find(ctx, board.Name(name))
 	if err != nil {
@@ -114,8 +114,8 @@ func (d *Directory) UserOfProvider(ctx context.Context, name board.UserID) (boar
 	return names.GeneratedID(sum[:]), nil
 }
 
-// IsErasedName reports whether a text is no longer a name of a user, because they were erased.
-// The staff must not find the user by it. An ID counts as such a name, unless it was generated.
+// IsErasedName reports whether the staff must not find a user by this text, because the user was erased.
+// Only two texts still find such a user: the label that shows in place of their name, and a generated ID.
 func (d *Directory) IsErasedName(user board.UserID, text board.Name) bool {
 	d.journal.RLock()
 	defer d.journal.RUnlock()
@@ -135,22 +135,22 @@ func (d *Directory) IsErasedName(user board.UserID, text board.Name) bool {
 //  5. the name as an ID. The user is "" if it cannot be an ID.
 func (d *Directory) find(ctx context.Context, name board.Name) (registry.Person, error) {
 	d.journal.RLock()
-	inJournal := d.registry.Names.UserOf(name)
-	isCurrent := registry.IsFormOf(d.registry.Names.Current(inJournal), name)
+	userInJournal := d.registry.Names.UserOf(name)
+	isCurrent := registry.IsFormOf(d.registry.Names.Current(userInJournal), name)
 	d.journal.RUnlock()
 	if isCurrent {
-		return d.getPerson(ctx, inJournal)
+		return d.getPerson(ctx, userInJournal)
 	}
 	asID, _ := board.ParseUserID(string(name))
 	if names.IsGenerated(asID) {
 		return d.getPerson(ctx, asID)
 	}
-	fallback := cmp.Or(inJournal, asID)
+	fallback := cmp.Or(userInJournal, asID)
 	if !d.hasRows() {
 		return registry.Person{User: fallback}, nil
 	}
 
-	holder, err := d.rows.GetHolder(ctx, rows.NameKeys(name)[0])
+	holder, err := d.rows.GetHolder(ctx, rows.LookupKey(name))
 	if err != nil || holder == nil { // without a holder, no row has this name
 		return registry.Person{User: fallback}, err
 	}
@@ -169,7 +169,7 @@ func (d *Directory) find(ctx context.Context, name board.Name) (registry.Person,
 
 // findUncached is like find, but reads the store. Changes by the staff use it, because the cache may be outdated.
 func (d *Directory) findUncached(ctx context.Context, name board.Name) (registry.Person, error) {
-	d.rows.Evict(rows.NameKeys(name)[0])
+	d.rows.Evict(rows.LookupKey(name))
 	p, err := d.find(ctx, name)
 	if err != nil || p.Claim == nil {
 		return p, err

@@ -56,7 +56,8 @@ func parseCursor(text string) (cursor, error) {
 	return c, nil
 }
 
-// Search returns up to limit entries that match, and the next page. "" is the first page, and follows the last.
+// Search returns up to limit entries that match. page is "" for the first page, or else the next of an earlier call.
+// next is "" after the last page.
 // A page may be short or empty although another follows. Entries that a new link has replaced are left out.
 func (d *Directory) Search(
 	ctx context.Context, match func(*board.NameEntry) bool, page string, limit int,
@@ -111,7 +112,7 @@ func (d *Directory) Entries(ctx context.Context) ([]board.NameEntry, error) {
 	return list, err
 }
 
-// createdMs returns when an entry was made. For a claim, AtMs is the earlier time at which the player arrived.
+// createdMs returns when an entry was made. For a claim that is UsedMs, because AtMs is when the player arrived.
 func createdMs(entry *board.NameEntry) int64 {
 	if registry.IsInvite(entry) {
 		return entry.AtMs
@@ -145,7 +146,7 @@ func (d *Directory) scan(ctx context.Context, at cursor, visit func(board.NameEn
 	}
 	for ; at.partition <= math.MaxUint8; at.partition++ {
 		partition := store.Claims(uint8(at.partition))
-		afterKey := store.UserPrefix + string(at.after) // no other prefix sorts after this one
+		afterKey := store.UserPrefix + string(at.after) // users' keys sort last, so only their rows follow
 		for row, err := range d.store.Rows(ctx, partition, afterKey) {
 			if err != nil {
 				return fmt.Errorf("people: list: %w", err)

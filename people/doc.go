@@ -8,15 +8,20 @@
 //   - A link is an entry's ID. Package auth derives the user's secret sign-in URL from it.
 //   - The short form of a name is its first 48 bytes, because the protocols have no room for more (board.Name).
 //   - A sign-in mode is external if names come from an identity provider or a proxy.
+//   - A generated ID is a user ID that placed has made up, such as "anon-4fpc". Any other ID was the user's first name.
+//   - A proof lets a player claim their own name again: an account, a password or, for a bot, a network address.
+//   - The staff are the moderators, hosts and operators.
+//   - The board's level says which releases can read the board. A hold keeps it from rising (package level).
 //
 // Entries are stored in two places (ADR 0023):
 //
 //   - Rows hold what players claim (internal/rows). Nodes read them on demand, so their number has no limit.
+//     A board whose level release 0.2.0 can read has no rows, and keeps claims in the journal.
 //   - The journal holds everything else (internal/event). Every node applies its events to a registry in memory
 //     (internal/registry), and hears of new events within a second.
 //
 // The journal overrides the rows. So a cached row never needs to be invalidated.
-// Only sign-ins without a token, and changes by the staff, read it again.
+// Only sign-ins without a token, and changes by the staff, bypass the cache and read the row from the store.
 //
 // Begin with Service, then read Names.Claim.
 package people

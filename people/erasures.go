@@ -25,9 +25,9 @@ const (
 )
 
 // Erasures erases users, in two steps. An event hides the name on every node and ends the user's sign-ins.
-// Then every node that has read the event blanks the user's rows.
+// Then every node that has read the event blanks the user's rows: it removes the name and the proofs from them.
 //
-// Nodes read all events at startup. So they also finish after a crash, and after the restore of an older backup.
+// Nodes read all events at startup. So they also finish an erasure after a crash, or after a restore.
 type Erasures struct {
 	journal   *event.Journal
 	registry  *registry.Registry // guarded by the journal's lock
@@ -120,7 +120,7 @@ func (e *Erasures) eraseNetwork(ctx context.Context, user board.UserID) error {
 }
 
 // blank removes a user's name and proofs from the rows. It changes the name's rows first, because only the user's row
-// leads to them. They stay, so that no guest takes the name, but no longer say whose it was.
+// leads to them. The name's rows no longer say whose name it was, but they stay, so that nobody else takes it.
 func (e *Erasures) blank(ctx context.Context, user board.UserID) error {
 	ctx, cancel := context.WithTimeout(ctx, journal.CommitTimeout)
 	defer cancel()

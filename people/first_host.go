@@ -56,7 +56,7 @@ func (r *Roles) createFirstHost(ctx context.Context, id string, player board.Use
 		host.Owner = event.Owner{User: player}
 	case hasRows && anonymous:
 		host.Owner.User = player
-	case keepsName: // as 0.2.0 writes it
+	case keepsName: // without rows, 0.2.0 may read the event, and expects the name and the old entry
 		host.Replaces = own.ID
 	}
 	return r.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {

@@ -53,7 +53,8 @@ func (iv *Invites) Create(ctx context.Context, r board.InviteRequest) ([]board.N
 	return iv.directory.describeLinks(ctx, ids), nil
 }
 
-// reserveNames reserves the names of new invites. If a name is handed out again, it sets the invite's Owner.User.
+// reserveNames reserves the names of new invites.
+// If a name is handed out again, it sets the invite's Owner.User to the user who has had it.
 func (iv *Invites) reserveNames(ctx context.Context, created *event.Created) error {
 	if err := iv.journal.Refresh(ctx, event.StaffQueue); err != nil {
 		return err

@@ -22,7 +22,7 @@ type Links struct {
 	level     *level.Service
 	reserver  *reserver
 	changer   *personChanger
-	gate      *gate.Gate
+	claimGate *gate.Gate
 	signIn    string
 }
 
@@ -75,7 +75,7 @@ func (l *Links) recordFirstUse(ctx context.Context, invite *board.NameEntry, gue
 	if invite.User != "" {
 		return l.journal.Submit(ctx, event.PublicQueue, decide)
 	}
-	return l.gate.Run(ctx, invite.ID, func(ctx context.Context) error {
+	return l.claimGate.Run(ctx, invite.ID, func(ctx context.Context) error {
 		if _, err := l.journal.DryRun(decide); err != nil { // a reservation cannot be undone
 			return err
 		}

@@ -23,7 +23,7 @@ type Names struct {
 	level     *level.Service
 	reserver  *reserver
 	changer   *personChanger
-	gate      *gate.Gate
+	claimGate *gate.Gate
 	signIn    string
 }
 
@@ -36,14 +36,15 @@ type Names struct {
 func (n *Names) Claim(ctx context.Context, c board.Claim) (board.NameEntry, error) {
 	c.User = cmp.Or(c.User, board.Name(c.Name).Short())
 	c.ID = cmp.Or(c.ID, event.NewID())
-	if n.level.NamesAreIDs() { // the claim goes into the journal, and the steps below then find its entry
+	// While 0.2.0 has to read the board, the claim goes into the journal. The steps below then find its entry.
+	if n.level.NamesAreIDs() {
 		decide := func(nowMs int64) (*event.Event, error) { return n.registry.DecideClaim(&c, nowMs) }
 		if err := n.journal.Submit(ctx, event.PublicQueue, decide); err != nil {
 			return board.NameEntry{}, err
 		}
 	}
 	var entry board.NameEntry
-	err := n.gate.Run(ctx, string(c.User), func(ctx context.Context) (err error) {
+	err := n.claimGate.Run(ctx, string(c.User), func(ctx context.Context) (err error) {
 		if c.Account != "" {
 			entry, err = n.claimForAccount(ctx, &c)
 		} else {
@@ -121,7 +122,8 @@ func (n *Names) readOrInsertRow(ctx context.Context, c *board.Claim) (*rows.Clai
 	return n.insertRow(ctx, c)
 }
 
-// insertRow reserves the name and inserts the user's row. It returns that row, which is a faster claim's after a race.
+// insertRow reserves the name, inserts the user's row, and returns it.
+// If another claim has inserted a row for the user first, it returns that one.
 func (n *Names) insertRow(ctx context.Context, c *board.Claim) (*rows.Claim, error) {
 	nowMs := time.Now().UnixMilli()
 	if err := n.reserveClaimed(ctx, c); err != nil {
@@ -149,9 +151,10 @@ func (n *Names) insertRow(ctx context.Context, c *board.Claim) (*rows.Claim, err
 func (n *Names) reserveClaimed(ctx context.Context, c *board.Claim) error {
 	name := board.Name(c.Name)
 	wanted := reservation{name: name, holder: rows.Holder{User: c.User}}
-	// Bots at one network address may take names that look alike, such as bot1 and botl. These share a reservation,
-	// so it cannot lead to each of the users. That is why the name has to be the ID.
-	if c.User == c.Name {
+	// Bots at one network address may take names that look alike, such as bot1 and botl. These share one row,
+	// which names only the first user. The others can be found only if their name is also their ID.
+	nameIsID := c.User == c.Name
+	if nameIsID {
 		wanted.holder.Address = c.Address
 	}
 	if n.directory.nameInJournal(c.User) == name { // the staff has given this name to a user without an entry
@@ -214,7 +217,8 @@ func (n *Names) Rename(ctx context.Context, change board.PersonChange) (board.Na
 
 // reserveNext reserves a user's next name, which may look like one that they have had.
 func (n *Names) reserveNext(ctx context.Context, user board.UserID, name board.Name) error {
-	// The look-alike names of bots share one reservation, so holding it does not make each of them the user's own.
+	// Bots at one address share the reservation of names that look alike.
+	// So the user may hold the reservation although another bot has exactly this name.
 	owner, err := n.directory.find(ctx, name)
 	if err != nil {
 		return err

@@ -6,7 +6,8 @@ import (
 )
 
 // Protects reports whether a stored event protects people, so that a backup must get it at once.
-// A ban's event follows its row. An erasure's or a removal's event comes first, and any node does the rest.
+// The event is the right signal for a ban, because the ban itself is stored before it.
+// For an erasure or a removal the event is all that a backup needs, because any node can do the rest from it.
 func Protects(value []byte) bool {
 	e, err := event.Decode(value)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 // only one insert succeed, so two people never get such names. Bots at one address count as one person.
 //
 // A reservation is never released. After a crash, a retry finds its own rows and continues.
-// Nodes of 0.2.0 do not see these rows, but only the journal gives out names while they run.
+// Nodes of 0.2.0 do not see these rows. That is safe, because only the journal gives out names while such nodes run.
 type reserver struct {
 	rows      *rows.Table
 	directory *Directory
@@ -46,7 +46,8 @@ func (r *reserver) reserve(ctx context.Context, wanted ...reservation) error {
 
 // raiseLevelFor raises the board's level before a name is given out, unless older nodes run and can read that name.
 func (r *reserver) raiseLevelFor(ctx context.Context, name board.Name) error {
-	if name.Long() == "" && r.level.NamesAreIDs() {
+	fitsShortForm := name.Long() == ""
+	if fitsShortForm && r.level.NamesAreIDs() {
 		return nil
 	}
 	return r.level.UseRows(ctx)

@@ -55,11 +55,11 @@ func (r *Roles) Set(ctx context.Context, request board.RoleRequest) (board.NameE
 	return r.directory.describeLink(ctx, newID), nil
 }
 
-// prepareName does what has to precede a new entry with a role, if that gives out a name.
+// prepareName reserves the name of a new entry with a role, and raises the board's level if the name needs that.
 func (r *Roles) prepareName(ctx context.Context, created event.Created) error {
 	name := created.Entries[0].Owner.Name
 	switch {
-	case name == "":
+	case name == "": // the user keeps the name that they have
 		return nil
 	case !created.External:
 		return r.reserver.reserve(ctx, reservation{name: name})
@@ -106,7 +106,7 @@ func (r *Roles) HadHost() bool {
 	return r.registry.HadHost()
 }
 
-// EverHosts returns the entries of the users who are hosts or have been, from their first one as a host on.
+// EverHosts returns each entry that has ever been a host's, and all later entries of the same users.
 // The entries have no names.
 func (r *Roles) EverHosts() []board.NameEntry {
 	r.journal.RLock()

@@ -27,7 +27,7 @@ type Config struct {
 	Log   *slog.Logger
 	// Workers runs the background work. If it is nil, the service uses a group of its own.
 	Workers *worker.Group
-	// SignIn is the node's sign-in mode, as in board.Settings.
+	// SignIn is the node's sign-in mode: open, invite, accounts, jwt or proxy.
 	SignIn string
 	// Epoch and CreatedMs are the board's (store.Meta). A restore changes only the epoch, and a reset changes both.
 	Epoch     uint64
@@ -58,7 +58,7 @@ type Service struct {
 	Reports     *reports.Service
 	Bans        *bans.History
 	Bulk        *bans.Bulk           // removals and undos
-	Hiding      *bans.Hiding         // what those hide
+	Hiding      *bans.Hiding         // what removals hide
 	Corrections *corrections.Service // of finished events
 	Level       *level.Service
 
@@ -131,12 +131,12 @@ func (s *Service) connect() {
 	s.Directory = dir
 	s.Names = &Names{
 		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
-		reserver: reserver, changer: changer, gate: claimGate, signIn: cfg.SignIn,
+		reserver: reserver, changer: changer, claimGate: claimGate, signIn: cfg.SignIn,
 	}
 	s.Invites = &Invites{journal: j, registry: reg, directory: dir, reserver: reserver}
 	s.Links = &Links{
 		journal: j, registry: reg, rows: table, directory: dir, level: lvl,
-		reserver: reserver, changer: changer, gate: claimGate, signIn: cfg.SignIn,
+		reserver: reserver, changer: changer, claimGate: claimGate, signIn: cfg.SignIn,
 	}
 	s.Roles = &Roles{journal: j, registry: reg, directory: dir, level: lvl, reserver: reserver, links: s.Links}
 	s.Erasures = &Erasures{
@@ -198,7 +198,7 @@ func (s *Service) apply(ctx context.Context, e *event.Event) error {
 	return nil
 }
 
-// logLevelRise tells the operator that the way back to a release has ended. Every running node does that.
+// logLevelRise tells the operator that older releases can no longer open the board. Every running node logs that.
 func (s *Service) logLevelRise(upgraded event.Upgraded) {
 	log := s.cfg.Log.With("oldest_release", feature.OldestRelease(upgraded.Level))
 	if upgraded.By != "" {

@@ -74,7 +74,7 @@ func (l *Links) entryOrStandIn(ctx context.Context, user board.UserID) (*board.N
 	}
 	entry.ID = event.NewID()
 	entry.SignIn = l.signIn
-	if registry.IsExternal(l.signIn) { // Revoke uses feature.ExternalSignOuts, which has a higher level
+	if registry.IsExternal(l.signIn) { // Revoke raises the level further, for feature.ExternalSignOuts
 		return &entry, nil
 	}
 	return &entry, l.level.UseFeature(ctx, feature.SignOuts)

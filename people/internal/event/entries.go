@@ -25,7 +25,7 @@ type NewEntry struct {
 	Owner Owner // empty for an invite whose guest chooses a name later
 }
 
-// Owner says whose an entry is.
+// Owner names the user of an entry.
 type Owner struct {
 	Name board.Name   // empty if the user keeps the name that they have
 	User board.UserID // empty if the name is also the user's ID
@@ -56,9 +56,10 @@ type Claimed struct {
 	ID   string
 	Name board.Name
 
-	// These are copied from the board.Claim.
-	SinceMs, WaitMs       int64
-	Account, PasswordHash string
+	SinceMs int64 // when the player arrived
+	WaitMs  int64 // how long after their arrival they may place a first tile
+
+	Account, PasswordHash string // by which the player can claim the name again
 }
 
 func (c Claimed) validate() error { return validateUser(c.Name.Short()) }

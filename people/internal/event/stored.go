@@ -46,7 +46,7 @@ type stored struct {
 	Attempt string `json:"attempt"`
 	SignIn  string `json:"sign_in,omitempty"`
 
-	// Names, Users and Modes each have one element for each ID, or none.
+	// Names, Users and Modes (of sign-in) each have one element for each entry's ID, or none.
 	// A rename and an erasure have no ID, but one name and one user.
 	IDs   []string       `json:"ids"`
 	Names []board.Name   `json:"names,omitempty"`

@@ -19,8 +19,8 @@ import (
 // PollEvery is how often a service calls Poll.
 const PollEvery = 400 * time.Millisecond
 
-// Queue is where a decision waits. Neither queue has priority.
-// Each has its own limit, so a flood in one cannot block the other.
+// Queue is where a decision waits. Each queue has its own limit, so a flood of ordinary decisions cannot crowd out
+// an urgent one. Urgent has no priority beyond that: if both queues have decisions, the journal picks one at random.
 type Queue int
 
 // The queues of a Journal.
@@ -38,7 +38,8 @@ type Config[R any] struct {
 	Store     store.Store
 	Partition store.Partition
 	Owner     store.Owner // of this node's commits
-	// MayBeMissing makes the journal count as empty in the store of an older release, which an edge may use.
+	// MayBeMissing makes the journal count as empty if the store does not know its partition.
+	// That happens on an edge node whose store is on a node of an older release.
 	MayBeMissing bool
 	// OrdinaryMax and UrgentMax are how many decisions may wait. More are refused with board.ErrRegistryBusy.
 	OrdinaryMax, UrgentMax int

@@ -84,7 +84,8 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 // CatchUp applies the records that this node lacks. After Start, only decisions may call it.
 func (j *Journal[R]) CatchUp(ctx context.Context) error {
 	_, err := j.catchUpAndFind(ctx, nil)
-	if j.cfg.MayBeMissing && errors.Is(err, store.ErrInvalid) {
+	unknownPartition := errors.Is(err, store.ErrInvalid)
+	if j.cfg.MayBeMissing && unknownPartition {
 		err = nil
 	}
 	if err == nil && !j.IsLoaded() {

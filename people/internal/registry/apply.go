@@ -130,7 +130,9 @@ func (reg *Registry) applyFirstHost(e *event.Event, host event.FirstHost) Effect
 		reg.setRole(entry, board.RoleHost)
 	}
 	previous := reg.byUser[user]
-	samePerson := host.Owner.User != "" || (previous != nil && previous.ID == host.Replaces)
+	keepsPlayerID := host.Owner.User != ""
+	replacesOwnEntry := previous != nil && previous.ID == host.Replaces
+	samePerson := keepsPlayerID || replacesOwnEntry
 	replaced := reg.makeNewest(entry, host.Owner, e.AtMs)
 	if !replaced || samePerson { // the page of a player who has become the first host reconnects by itself
 		return Effects{}
@@ -152,7 +154,7 @@ func (reg *Registry) applyLinkReplaced(e *event.Event, link event.LinkReplaced) 
 			Why:       link.Request.Why,
 		})
 		reg.setRole(entry, link.Role)
-		if link.Request.IsFrom(link.User) { // anybody else still has to hand the link over
+		if link.Request.IsFrom(link.User) { // a link that the staff has made stays unused until the user opens it
 			entry.UsedMs = e.AtMs
 		}
 	}
@@ -195,7 +197,7 @@ func (reg *Registry) setRole(entry *board.NameEntry, role board.Role) {
 	}
 }
 
-// resolve returns the entry that an event refers to, and gives it the owner if it has none.
+// resolve returns the entry that an event refers to. If the entry has no user yet, it gets owner.
 // The first event about a claim in a row adds its entry. That entry's times stay in the row.
 func (reg *Registry) resolve(ref event.Ref, owner event.Owner, atMs int64) *board.NameEntry {
 	entry := reg.byID[ref.ID]

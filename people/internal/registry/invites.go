@@ -26,11 +26,11 @@ func (reg *Registry) DecideInvites(invites event.Created, nowMs int64) (*event.E
 			return nil, TakenByError(name, alike[0])
 		}
 		requested.Add(name)
-		isReassigned := func(holder board.UserID, reserved board.Name) bool {
+		mayReassign := func(holder board.UserID, reserved board.Name) bool {
 			getsFirstEntry := holder == invite.Owner.User && reg.byUser[holder] == nil
 			return getsFirstEntry || reg.CanReassign(Person{User: holder}, reserved, nowMs)
 		}
-		if err := reg.Names.checkFreeExcept(name, isReassigned); err != nil {
+		if err := reg.Names.checkFreeExcept(name, mayReassign); err != nil {
 			return nil, err
 		}
 	}
@@ -57,7 +57,7 @@ func (reg *Registry) checkCapacity(count int, nowMs int64) error {
 }
 
 // CanReassign reports whether a host may give out a person's current name again.
-// That needs their entry to have expired, or to be from another sign-in mode.
+// Their entry must have expired, or be from another sign-in mode.
 func (reg *Registry) CanReassign(p Person, name board.Name, nowMs int64) bool {
 	entry := reg.EntryOf(p)
 	if entry == nil || reg.Names.IsErased(p.User) {

@@ -40,7 +40,7 @@ func (reg *Registry) DecideNewLink(
 
 	link.SinceMs = old.AtMs
 	link.WaitMs = old.WaitMs
-	if !expired { // an expired link is replaced by an invite without an end
+	if !expired { // an expired link is replaced by an invite that never expires
 		link.SignIn = old.SignIn
 		link.ExpiresMs = old.ExpiresMs
 	}
@@ -52,17 +52,17 @@ func (reg *Registry) DecideNewLink(
 
 // ToRevoke returns the entries whose revocation would change something, each once.
 func (reg *Registry) ToRevoke(entries []*board.NameEntry) []event.Ref {
-	var left []*board.NameEntry
+	var toRevoke []*board.NameEntry
 	for _, entry := range entries {
 		isRepeat := func(other *board.NameEntry) bool {
 			neitherInJournal := reg.byID[entry.ID] == nil && reg.byID[other.ID] == nil
 			return other.ID == entry.ID || (neitherInJournal && other.User == entry.User)
 		}
-		if !reg.isRevoked(entry) && !slices.ContainsFunc(left, isRepeat) {
-			left = append(left, entry)
+		if !reg.isRevoked(entry) && !slices.ContainsFunc(toRevoke, isRepeat) {
+			toRevoke = append(toRevoke, entry)
 		}
 	}
-	return reg.refsTo(left...)
+	return reg.refsTo(toRevoke...)
 }
 
 // isRevoked reports whether an entry is revoked by now. The caller's copy of it may be outdated.

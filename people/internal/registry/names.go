@@ -11,7 +11,7 @@ import (
 // Names holds the names that appear in events. A former name stays reserved for its user.
 type Names struct {
 	current map[board.UserID]board.Name
-	users   map[board.Name]board.UserID // by current and former names, whole and short
+	users   map[board.Name]board.UserID // by current and former names, and by their short forms
 	alike   *names.Index                // of all these names. Boards of 0.1.0 may have some that look alike
 
 	// A rename does not change what an identity provider or a proxy calls the user. Suppose that the provider says
@@ -53,7 +53,8 @@ func (n *Names) UsersLike(name board.Name) []board.UserID {
 	return users
 }
 
-// AnswersTo reports whether an identity provider or a proxy means this user by one of their names.
+// AnswersTo reports whether an identity provider or a proxy that sends this name means this user.
+// The name is one that the user has or had.
 func (n *Names) AnswersTo(user board.UserID, name board.Name) bool {
 	if n.aliases[name] {
 		return false

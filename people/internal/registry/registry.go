@@ -35,7 +35,7 @@ type Registry struct {
 
 	beganAsRow   map[string]bool       // the IDs of entries that a claim has made, and whose times are in its row
 	linkReplaced map[board.UserID]bool // users who have got a new link
-	takenOver    map[board.UserID]bool // those whose new link went to another person
+	takenOver    map[board.UserID]bool // users whose new link went to another person
 	lockedOut    map[board.UserID]bool // users who were revoked in an external mode, and have no new entry yet
 }
 
@@ -122,6 +122,7 @@ func (reg *Registry) validInMode(entry *board.NameEntry) bool {
 }
 
 // IsInvite reports whether a host or an operator has made an entry. It is then valid in every mode that has links.
+// So it records no sign-in mode, while any other entry records the one in which it was made.
 func IsInvite(entry *board.NameEntry) bool { return entry.SignIn == "" }
 
 // refused returns an error that wraps board.ErrRefused.

@@ -34,7 +34,7 @@ type Claim struct {
 	SignIn string     `json:"sign_in,omitempty"`
 	AtMs   int64      `json:"at_ms,omitempty"`   // when the user arrived
 	UsedMs int64      `json:"used_ms,omitempty"` // when they claimed the name
-	WaitMs int64      `json:"wait_ms,omitempty"`
+	WaitMs int64      `json:"wait_ms,omitempty"` // how long after AtMs they may place a first tile
 
 	// The proofs by which the user gets the name again without a token. All are hashes.
 	Account  string `json:"account,omitempty"`
@@ -72,7 +72,7 @@ func UserKey(user board.UserID) store.ClaimKey {
 func userPartition(user board.UserID) uint8 { return sha256.Sum256([]byte(user))[0] }
 
 // NameKeys returns the keys that a name has to reserve, at least one.
-// They are in the same order for everybody, so one of two rivals wins.
+// They are in the same order for everybody, so one of two simultaneous reservations succeeds.
 func NameKeys(name board.Name) []store.ClaimKey {
 	var keys []store.ClaimKey
 	for _, skeleton := range names.Skeletons(name) {
@@ -81,9 +81,13 @@ func NameKeys(name board.Name) []store.ClaimKey {
 	return keys
 }
 
+// LookupKey returns the key under which to look a name up. A reservation writes all of NameKeys, so one is enough.
+func LookupKey(name board.Name) store.ClaimKey { return NameKeys(name)[0] }
+
 // AccountKey returns the key of an account's Holder.
 func AccountKey(account string) store.ClaimKey { return hashedKey(store.AccountPrefix, account) }
 
+// hashedKey takes the partition from the first byte of the text's hash, and the key from the next 16.
 func hashedKey(prefix, text string) store.ClaimKey {
 	sum := sha256.Sum256([]byte(text))
 	return store.ClaimKey{

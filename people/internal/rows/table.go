@@ -75,7 +75,8 @@ func (t *Table) InsertClaim(ctx context.Context, user board.UserID, claim Claim)
 	return decodeResult[Claim](t.update(ctx, UserKey(user), store.Insert(Encode(claim)), linkRow))
 }
 
-// ChangeClaim changes a user's row. A user without one gets a row that no claim can replace.
+// ChangeClaim changes a user's row. If the user has none, it changes an empty row and inserts that.
+// A later claim cannot replace that row, because claims only insert.
 func (t *Table) ChangeClaim(ctx context.Context, user board.UserID, change func(*Claim)) error {
 	_, err := t.update(ctx, UserKey(user), func(current []byte) []byte {
 		before, _ := Decode[Claim](current) // a corrupt row is replaced
