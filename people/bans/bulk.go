@@ -55,7 +55,7 @@ func (b *Bulk) Affected(actions []board.BulkAction) ([]board.UserID, []string) {
 		involved = append(involved, &actions[i])
 	}
 	for _, action := range slices.Backward(b.state.actions) {
-		if involved.reverse(decisionOf(action)) {
+		if involved.anyReverses(decisionOf(action)) {
 			involved = append(involved, action)
 		}
 	}
@@ -71,8 +71,8 @@ func (b *Bulk) Affected(actions []board.BulkAction) ([]board.UserID, []string) {
 			}
 		}
 	}
-	for _, ban := range b.state.single {
-		if involved.reverse(decision{by: string(ban.By), atMs: ban.AtMs}) {
+	for _, ban := range b.state.singleBans {
+		if involved.anyReverses(decision{by: string(ban.By), atMs: ban.AtMs}) {
 			users[ban.User] = true
 		}
 	}
@@ -89,8 +89,9 @@ func (b *Bulk) Finish(ctx context.Context, throughMs int64) error {
 	})
 }
 
-// CarryEnds gives the removals that a restore has carried out again the times at which they ended on the replaced
-// board. Otherwise they would also hide the groups and reports that their users have made since.
+// CarryEnds copies the times at which removals ended from the board that a restore replaces.
+// A restore carries out the newer removals again, so they end later than they first did.
+// They would then also hide the groups and reports that their users have made in between.
 // Nothing may change the replaced board's state meanwhile.
 func (b *Bulk) CarryEnds(ctx context.Context, replaced *Bulk) error {
 	for _, original := range replaced.state.hiding.all {

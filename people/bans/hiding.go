@@ -39,7 +39,8 @@ func (h *Hiding) RemovedAfterUndo(removal string, user board.UserID, madeAtMs in
 	return h.anyAction(user, func(a *hidingAction) bool { return a.ID != removal && a.removes(madeAtMs) })
 }
 
-// RemovedSince reports whether a removal in effect has concerned a user at or after a time, whatever its period.
+// RemovedSince reports whether a user is in a removal in effect that is unfinished, or has ended at or after sinceMs.
+// The removal's period does not matter.
 func (h *Hiding) RemovedSince(user board.UserID, sinceMs int64) bool {
 	return h.anyAction(user, func(a *hidingAction) bool {
 		return a.Kind == board.BulkRemoval && !a.undone && sinceMs <= a.endMs
@@ -117,7 +118,7 @@ func (index *hidingIndex) add(action *board.BulkAction, users []board.UserID) {
 	index.countChange(a)
 }
 
-// finish ends the actions up to throughMs at the time atMs.
+// finish sets atMs as the end of the actions that began at or before throughMs.
 // If an action ends twice, the earlier time counts. Bulk.CarryEnds relies on that.
 func (index *hidingIndex) finish(throughMs, atMs int64) {
 	for _, a := range index.all {
@@ -132,7 +133,7 @@ func (index *hidingIndex) finish(throughMs, atMs int64) {
 // markUndone marks exactly those actions as undone that the undos reverse.
 func (index *hidingIndex) markUndone(undos undoList) {
 	for _, a := range index.all {
-		undone := undos.reverse(decisionOf(a.BulkAction))
+		undone := undos.anyReverses(decisionOf(a.BulkAction))
 		if undone != a.undone {
 			a.undone = undone
 			index.countChange(a)

@@ -72,7 +72,7 @@ func (h *History) RecordFound(ctx context.Context, rows []board.Ban) error {
 func (h *History) Single(rows []board.Ban) []board.Ban {
 	h.journal.RLock()
 	defer h.journal.RUnlock()
-	return slices.Concat(h.state.single, h.state.unrecorded(rows...))
+	return slices.Concat(h.state.singleBans, h.state.unrecorded(rows...))
 }
 
 // Changes returns the bans to write after a bulk action, so that users' rows agree with their histories.
@@ -148,7 +148,7 @@ func (st *State) explains(row board.Ban) bool {
 func banAfter(records []banRecord, undos undoList) board.Ban {
 	var ban board.Ban
 	for _, r := range records {
-		if undos.reverse(r.decision()) {
+		if undos.anyReverses(r.decision()) {
 			continue
 		}
 		if r.removal == "" || r.UntilMs > ban.UntilMs {

@@ -70,7 +70,7 @@ func (st *State) removalsInEffect() map[string][]*board.BulkAction {
 	removals := map[string][]*board.BulkAction{}
 	for _, action := range st.actions {
 		ofThisEpoch := action.AtMs > st.earlierEpochMs
-		if action.Kind == board.BulkRemoval && ofThisEpoch && !undos.reverse(decisionOf(action)) {
+		if action.Kind == board.BulkRemoval && ofThisEpoch && !undos.anyReverses(decisionOf(action)) {
 			removals[action.ID] = append(removals[action.ID], action)
 		}
 	}
@@ -85,7 +85,8 @@ func (st *State) removalFor(request *board.BulkAction, nowMs int64) (id string, 
 		beganMs := parts[0].AtMs
 		stored := usersOf(parts)
 		// Some users are not stored if the removal's own request is under way, or was interrupted.
-		unstored := max(parts[0].Names-len(stored), 0)
+		requested := parts[0].Names // the number of users in that request
+		unstored := max(requested-len(stored), 0)
 		shared := len(request.Users) - len(without(request.Users, stored))
 		hasMostOfRemoval := 2*shared > len(stored)
 		isMostlyInRemoval := 2*(shared+unstored) > len(request.Users)

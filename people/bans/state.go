@@ -12,11 +12,11 @@ import (
 type State struct {
 	board event.Board
 
-	single  []board.Ban                  // single bans and unbans, in the order of the journal
-	records map[board.UserID][]banRecord // each user's history, oldest first
+	singleBans []board.Ban                  // single bans and unbans, in the order of the journal
+	records    map[board.UserID][]banRecord // each user's history, oldest first
 
 	actions  []*board.BulkAction // oldest first
-	actionAt map[int64]bool      // the times of the actions
+	actionAt map[int64]bool      // the set of the actions' AtMs
 	hiding   hidingIndex
 
 	// The actions up to earlierEpochMs happened before a reset or a restore. A new request never counts as a repeat of
@@ -59,7 +59,7 @@ func (st *State) Apply(e *event.Event) {
 
 func (st *State) addSingle(bans ...board.Ban) {
 	for _, ban := range bans {
-		st.single = append(st.single, ban)
+		st.singleBans = append(st.singleBans, ban)
 		st.records[ban.User] = withRecord(st.records[ban.User], banRecord{Ban: ban})
 	}
 }
@@ -77,7 +77,8 @@ func (st *State) applyBulk(begun event.BulkBegun, atMs int64) {
 	if action.Scope.BanUntilMs != 0 {
 		st.addBansOf(action)
 	}
-	if action.Reversed.Groups > 0 { // an undo that counts no decisions about groups leaves them all alone
+	// The undo of a moderator hides their decisions about groups, but only if it counted any when it was stored.
+	if action.Reversed.Groups > 0 {
 		st.hiding.add(action, []board.UserID{action.Moderator})
 	}
 	if action.Kind == board.BulkRemoval {
@@ -132,7 +133,7 @@ type undoList []*board.BulkAction
 func undosInEffect(actions []*board.BulkAction) undoList {
 	var undos undoList
 	for _, action := range slices.Backward(actions) {
-		if action.Kind != board.BulkRemoval && !undos.reverse(decisionOf(action)) {
+		if action.Kind != board.BulkRemoval && !undos.anyReverses(decisionOf(action)) {
 			undos = append(undos, action)
 		}
 	}
@@ -149,5 +150,5 @@ func (undos undoList) newestReversing(d decision) *board.BulkAction {
 	return nil
 }
 
-// reverse reports whether one of the undos reverses a decision.
-func (undos undoList) reverse(d decision) bool { return undos.newestReversing(d) != nil }
+// anyReverses reports whether one of the undos reverses a decision.
+func (undos undoList) anyReverses(d decision) bool { return undos.newestReversing(d) != nil }

@@ -16,10 +16,10 @@ func (b *Bulk) UndoRemoval(ctx context.Context, undo board.BulkAction) error {
 	undo.Kind = board.BulkUndoRemoval
 	return b.journal.SubmitCaughtUp(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		earlier := b.state.undosOfThisEpoch()
-		isLeft := func(part *board.BulkAction) bool {
-			return part.ID == undo.Removal && !earlier.reverse(decisionOf(part))
+		stillToUndo := func(part *board.BulkAction) bool {
+			return part.ID == undo.Removal && !earlier.anyReverses(decisionOf(part))
 		}
-		if !slices.ContainsFunc(b.state.actions, isLeft) {
+		if !slices.ContainsFunc(b.state.actions, stillToUndo) {
 			return nil, nil
 		}
 		undo.AtMs = b.state.nextActionMs(nowMs)
@@ -90,12 +90,14 @@ func (b *Bulk) plan(
 	})
 	newlyReversed := func(by string, atMs int64) bool {
 		d := decision{by: by, atMs: atMs}
-		return d.isReversedBy(&undo) && !earlier.reverse(d)
+		return d.isReversedBy(&undo) && !earlier.anyReverses(d)
 	}
 
 	counts := &undo.Reversed
 	for _, job := range jobs {
-		if job.Removal == "" && job.EndsEvent == 0 && newlyReversed(job.By, job.AtMs) {
+		standsAlone := job.Removal == "" // the jobs of a removal count as that removal
+		canBeUndone := job.EndsEvent == 0
+		if standsAlone && canBeUndone && newlyReversed(job.By, job.AtMs) {
 			counts.Jobs++
 		}
 	}
@@ -110,13 +112,14 @@ func (b *Bulk) plan(
 	counts.Reports = len(reports)
 	counts.Bans, counts.Unbans = b.state.countBanChanges(&undo, rows, nowMs)
 
-	reversesBan := slices.ContainsFunc(b.state.single, func(ban board.Ban) bool {
+	reversesBan := slices.ContainsFunc(b.state.singleBans, func(ban board.Ban) bool {
 		return newlyReversed(string(ban.By), ban.AtMs)
 	})
 	reversesClosing := slices.ContainsFunc(reports, func(report board.Report) bool {
 		return newlyReversed(report.By, report.HandledMs)
 	})
-	return undo, counts.Jobs+counts.Removals+counts.Groups > 0 || reversesBan || reversesClosing
+	needed = counts.Jobs+counts.Removals+counts.Groups > 0 || reversesBan || reversesClosing
+	return undo, needed
 }
 
 // countBanChanges returns how many bans in force an undo would lift or replace,

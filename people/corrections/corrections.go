@@ -35,7 +35,7 @@ type Correction struct {
 // State holds the corrections in the journal so far. The zero value holds none.
 type State struct {
 	all      []Correction                     // in the order of the journal
-	byEndJob map[string]board.EventCorrection // the sum of each event's corrections
+	byEndJob map[string]board.EventCorrection // each event's newest Title and newest Hidden
 }
 
 // Apply applies the journal's next event.
@@ -55,8 +55,9 @@ func (st *State) Apply(e *event.Event) {
 	st.all = append(st.all, Correction{Corrected: c, AtMs: e.AtMs})
 }
 
-// Correct stores a correction of the event that a job has ended. previousEndMs is 0 for the board's first event.
-// The caller has used feature.EventCorrections.
+// Correct stores a correction of the event that the job end has ended.
+// previousEndMs is when the event before it ended, or 0 for the board's first event.
+// The caller must first raise the board's level for feature.EventCorrections.
 func (s *Service) Correct(
 	ctx context.Context, previousEndMs int64, end board.Job, change board.EventCorrection, by, why string,
 ) error {
@@ -80,7 +81,7 @@ func (s *Service) All() []Correction {
 	return s.state.all
 }
 
-// EventCorrection returns the sum of the corrections of the event that a job has ended.
+// EventCorrection returns the combined corrections of the event that a job has ended.
 func (s *Service) EventCorrection(endJob string) board.EventCorrection {
 	s.journal.RLock()
 	defer s.journal.RUnlock()

@@ -102,11 +102,11 @@ func (st *state) listedNames(versions []artwork.Version) []board.Name {
 	}
 	names := make([]board.Name, len(versions))
 	for i, v := range versions {
-		g := st.groups[v.Group]
+		g := st.shown[v.Group]
 		if g == nil || !g.Listed {
 			continue
 		}
-		madeMs := v.Edits[0].AtMs
+		madeMs := v.Edits[0].AtMs // the first edit made the version; the others made its picture and its title
 		deletedMs, found := deletedByStaffMs[templateKey{v.Group, v.Template.ID}]
 		deletedByStaff := found && deletedMs >= madeMs
 		deletedBeforeClosing := slices.ContainsFunc(v.Deletions, inForce)

@@ -12,7 +12,7 @@ func TestModerationHidesTemplatesOfAFinishedEvent(t *testing.T) {
 	c := newCore(t)
 	c.put("ann", "a", "", "owl", 0)
 	c.put("ann", "b", "", "owl", 0)
-	c.must(c.decideDeleteTemplate(red, "bob", c.groups[red].Templates[1]))
+	c.must(c.decideDeleteTemplate(red, "bob", c.shown[red].Templates[1]))
 	c.put("bob", "c", "", "cat", 0)
 	versions := c.templateVersions()
 	want := func(names ...board.Name) {
@@ -23,7 +23,7 @@ func TestModerationHidesTemplatesOfAFinishedEvent(t *testing.T) {
 	}
 	want("", "", "")
 	c.must(c.decideListed(red, "ann", true))
-	c.must(c.decideDeleteTemplate(red, "bob", c.groups[red].Templates[1])) // after the closing
+	c.must(c.decideDeleteTemplate(red, "bob", c.shown[red].Templates[1])) // after the closing
 	want("Red", "", "Red")
 	c.hide(0, "bob")
 	want("Red", "Red", "")

@@ -20,11 +20,11 @@ type Carried struct {
 // It can be interrupted and called again. It skips what it cannot read, and calls unreadable.
 func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unreadable func(error)) (Carried, error) {
 	var c Carried
-	replaced, err := readDecisions(ctx, from)
+	newer, err := readDecisions(ctx, from)
 	if err != nil {
 		unreadable(err)
 	}
-	if len(replaced) == 0 {
+	if len(newer) == 0 {
 		return c, nil
 	}
 	own, err := readDecisions(ctx, s.cfg.Store)
@@ -36,7 +36,7 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unrea
 	for _, e := range own {
 		known[e.Attempt] = true
 	}
-	for _, e := range replaced {
+	for _, e := range newer {
 		if known[e.Attempt] {
 			continue
 		}
@@ -56,13 +56,14 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unrea
 var errNotConcerned = errors.New("the decision does not concern this board")
 
 // decideCarried returns another board's decision, or errNotConcerned if its group is missing or removed here.
-// Version 0.3.0 takes any event about a removed group for damage.
+// Release 0.3.0 would report the journal as damaged if it had an event about a removed group.
 func (st *state) decideCarried(e *event.Event) (*event.Event, error) {
 	g := st.all[e.Group]
 	if g == nil {
 		return nil, errNotConcerned
 	}
-	removed := g.view.removal.value && g.removals.newest().value // both with and without what moderation hides
+	// The view leaves out the decisions that an undo has reversed, and the history does not. Both have to agree.
+	removed := g.view.removal.value && g.removals.newest().value
 	_, restores := e.Body.(event.Restored)
 	if removed && !restores {
 		return nil, errNotConcerned

@@ -10,11 +10,13 @@ import (
 )
 
 // After an event's closing, players cannot change how its groups have ranked (ADR 0033).
-// They may still change groups, because the result counts the followers at the closing.
+// They may still follow another group, because the result counts the followers at the closing.
 
-// CurrentEvent is the event that the board hosts now. history.CurrentEvent describes the methods.
+// CurrentEvent is the event that the board hosts now. history.CurrentEvent implements it.
 type CurrentEvent interface {
+	// StartMs returns when the event began.
 	StartMs(context.Context) (int64, error)
+	// Closing returns the settings that have closed the event, or nil if it has not closed.
 	Closing(context.Context) (*board.SettingsRecord, error)
 }
 
@@ -49,7 +51,7 @@ func (s *Service) submitUnlessInResult(ctx context.Context, decide decideFunc) e
 		if err != nil || e == nil {
 			return nil, err
 		}
-		if closing != nil && st.groups[e.Group].foundedMs <= closing.AtMs {
+		if closing != nil && st.shown[e.Group].foundedMs <= closing.AtMs {
 			return nil, errInResult
 		}
 		return e, nil
@@ -67,7 +69,7 @@ func (s *Service) EachRanked(ctx context.Context, closedMs int64, f func(board.G
 	}
 	s.lockForReading()
 	defer s.mu.RUnlock()
-	for id, g := range s.state.groups {
+	for id, g := range s.state.shown {
 		f(id, g.Name)
 	}
 	for id, dissolvedMs := range s.state.dissolvedMs {

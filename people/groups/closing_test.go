@@ -150,7 +150,7 @@ func TestQuotasStartAnewWithEachEvent(t *testing.T) {
 		tick()
 		for _, node := range []*Service{s, other, restarted} {
 			got := read(node, func(st *state) [4]int {
-				return [4]int{st.groups[id].pictureBytes, st.pictureBytes, st.changes, st.allChanges}
+				return [4]int{st.shown[id].pictureBytes, st.pictureBytes, st.changes, st.allChanges}
 			})
 			if want := [4]int{pictureBytesMin, pictureBytesMin, 2, 4}; got != want {
 				t.Errorf("a node has counted %v, want %v", got, want)

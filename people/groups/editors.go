@@ -7,23 +7,23 @@ import (
 	"github.com/placed-board/placed/people/groups/internal/event"
 )
 
-// The players of a removal stop being editors, however long they have been editors.
+// A removal ends the editorship of its players, even of those who became editors before the period that it covers.
 // No event says so: the group keeps them in its list, and readers and decisions leave them out. So an undo brings them
 // back. If an editor has taken over meanwhile, the former founder returns as an ordinary editor.
 
 // team is who may change a group.
 type team struct {
-	editors []board.UserID // the founder first, if there is one. The slice is replaced, and never changed
-	led     bool           // false from when the founder leaves until an editor takes over
+	editors    []board.UserID // the founder first, if there is one. The slice is replaced, and never changed
+	hasFounder bool           // false from when the founder leaves until an editor takes over
 }
 
 func (t team) isEditor(user board.UserID) bool { return slices.Contains(t.editors, user) }
 
-func (t team) isFounder(user board.UserID) bool { return t.led && t.editors[0] == user }
+func (t team) isFounder(user board.UserID) bool { return t.hasFounder && t.editors[0] == user }
 
 // mayLead reports whether a user may make the changes that only a founder may make.
 func (t team) mayLead(user board.UserID) bool {
-	return t.isFounder(user) || (!t.led && t.isEditor(user))
+	return t.isFounder(user) || (!t.hasFounder && t.isEditor(user))
 }
 
 // editorsLedBy returns the editors with a user in the founder's place.
@@ -31,9 +31,9 @@ func (t team) editorsLedBy(user board.UserID) []board.UserID {
 	return slices.Insert(without(t.editors, user), 0, user)
 }
 
-// list returns the value of board.Group.Editors.
+// list returns the editors as board.Group has them: the first is the founder, or else board.NoFounder.
 func (t team) list() []board.UserID {
-	if t.led {
+	if t.hasFounder {
 		return t.editors
 	}
 	return slices.Concat([]board.UserID{board.NoFounder}, t.editors)
@@ -43,7 +43,8 @@ func (t team) list() []board.UserID {
 func (st *state) activeTeam(g *group) team {
 	removed := func(user board.UserID) bool { return st.moderation.RemovedSince(user, g.editorSinceMs[user]) }
 	editors := slices.DeleteFunc(slices.Clone(g.stored.editors), removed)
-	return team{editors: editors, led: len(editors) > 0 && g.stored.isFounder(editors[0])}
+	hasFounder := len(editors) > 0 && g.stored.isFounder(editors[0])
+	return team{editors: editors, hasFounder: hasFounder}
 }
 
 // setEditors applies a change of the editors.
@@ -61,14 +62,14 @@ func (g *group) setEditors(set event.EditorsSet, atMs int64) {
 	first := set.Editors[0]
 	addsEditor := len(set.Editors) > len(g.stored.editors)
 	madeByFirst := set.User == first || (set.User == "" && addsEditor)
-	g.stored = team{editors: set.Editors, led: madeByFirst || g.stored.isFounder(first)}
+	g.stored = team{editors: set.Editors, hasFounder: madeByFirst || g.stored.isFounder(first)}
 	g.editorSinceMs = sinceMs
 }
 
 // promote makes an editor the founder. It is called for changes that only a founder can have made.
 func (g *group) promote(user board.UserID) {
 	if g.stored.isEditor(user) {
-		g.stored = team{editors: g.stored.editorsLedBy(user), led: true}
+		g.stored = team{editors: g.stored.editorsLedBy(user), hasFounder: true}
 	}
 }
 

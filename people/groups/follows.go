@@ -84,7 +84,7 @@ func (st *state) decideFollows(follows []follow) (*event.Event, []error) {
 	accepted := map[board.UserID]board.GroupID{}
 	refusals := make([]error, len(follows))
 	for i, f := range follows {
-		wanted := st.groups[f.group] // nil for a user who leaves
+		wanted := st.shown[f.group] // nil for a user who leaves
 		current := st.following[f.user]
 		isCounted := current != nil && current.view.shown
 		addsFollower := wanted != nil && !isCounted

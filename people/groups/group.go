@@ -18,10 +18,10 @@ type group struct {
 	stored        team // as the journal has it
 	editorSinceMs map[board.UserID]int64
 
-	edits     uint64 // how many events have changed it. Group.Version also counts what moderation has changed
+	edits     uint64 // how many events have changed it. Group.Version adds the changes by moderation
 	names     history[board.Name]
 	templates []*templateHistory
-	listings  history[bool]
+	listings  history[bool]  // true if the group is in the directory
 	removals  history[bool]  // true for a removal by the staff, false for its undo
 	authors   []board.UserID // everybody who has ever been an editor or made one of these revisions, sorted
 
@@ -63,8 +63,8 @@ func (g *group) addAuthor(user board.UserID) {
 	}
 }
 
-// knows reports whether a user is among the group's editors, or has chosen one of its names.
-func (g *group) knows(user board.UserID) bool {
+// mentions reports whether a user is among the group's editors, or has chosen one of its names.
+func (g *group) mentions(user board.UserID) bool {
 	chose := func(r revision[board.Name]) bool { return r.player() == user && r.value != neutralName(g.ID) }
 	return g.stored.isEditor(user) || slices.ContainsFunc(g.names, chose)
 }

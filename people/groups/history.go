@@ -23,8 +23,8 @@ const (
 
 // mark says who made a change, and when.
 type mark struct {
-	// players has the player who made it. Version 0.3.0 did not store who changed a template, so such a change has all
-	// the editors of that time.
+	// players normally has one entry: the player who made the change.
+	// Release 0.3.0 did not store who changed a template, so such a change has all the editors of that time.
 	players []board.UserID
 	staff   string // set instead of players for a decision of the staff
 	atMs    int64
@@ -109,7 +109,7 @@ type authored struct {
 	pictureBy, titleBy mark
 }
 
-// deleted reports whether this stands for a deletion.
+// deleted reports whether this is a deletion: the zero value, which says that the template does not exist.
 func (t authored) deleted() bool { return t.Picture == "" }
 
 // templateHistory has the revisions of the template with one ID.
@@ -134,10 +134,11 @@ func (h *templateHistory) current(j judge) authored {
 
 func (h *templateHistory) deleted() bool { return h.revisions.newest().value.deleted() }
 
-// base returns the revision that an event's editor has read, or a deletion for a new template.
+// base returns the revision that the editor had read before this change. For a new template, that is a deletion.
 func (h *templateHistory) base(put event.TemplatePut) authored {
 	for _, r := range slices.Backward(h.revisions) {
-		if put.User == "" || r.value.Version == put.Base { // version 0.3.0 stored neither, and hid nothing
+		// Release 0.3.0 stored neither User nor Base. It hid no revisions, so its editors always read the newest.
+		if put.User == "" || r.value.Version == put.Base {
 			return r.value
 		}
 	}
@@ -200,12 +201,16 @@ type view struct {
 	name      revision[board.Name]
 	templates []authored
 	listed    bool
-	removal   revision[bool] // true while the staff has removed the group
+	removal   revision[bool] // its value is true while the staff has removed the group
 	shown     bool           // false if the group is removed, or if nothing is left of it
 }
 
 func (g *group) viewBy(j judge) view {
-	v := view{name: g.names.current(j), listed: g.listings.current(j).value, removal: g.removals.current(j)}
+	v := view{
+		name:    g.names.current(j),
+		listed:  g.listings.current(j).value,
+		removal: g.removals.current(j),
+	}
 	if v.name.value == "" {
 		v.name.value = neutralName(g.ID)
 	}

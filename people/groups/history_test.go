@@ -47,8 +47,8 @@ func (c core) hide(sinceMs int64, authors ...board.UserID) {
 func (c core) put(user board.UserID, id, title, picture string, x int) {
 	c.t.Helper()
 	t := board.Template{ID: id, Title: title, Picture: picture, Rect: board.Rect{X: x, Width: 1, Height: 1}}
-	if i := c.groups[red].templateIndex(id); i >= 0 {
-		t.Version = c.groups[red].Templates[i].Version
+	if i := c.shown[red].templateIndex(id); i >= 0 {
+		t.Version = c.shown[red].Templates[i].Version
 	}
 	c.must(c.decideTemplate(red, user, t, bounds))
 }
@@ -61,7 +61,7 @@ func (c core) staff(kind board.GroupDecisionKind, id board.GroupID) (*event.Even
 func (c core) wantShown(want string) {
 	c.t.Helper()
 	var got string
-	if g := c.groups[red]; g != nil {
+	if g := c.shown[red]; g != nil {
 		got = string(g.Name)
 		for _, t := range g.Templates {
 			got += fmt.Sprintf(", %s %s %d", t.Title, t.Picture, t.X)
@@ -74,14 +74,14 @@ func (c core) wantShown(want string) {
 
 func (c core) wantEditors(want ...board.UserID) {
 	c.t.Helper()
-	if got := c.groups[red].Editors; !slices.Equal(got, want) {
+	if got := c.shown[red].Editors; !slices.Equal(got, want) {
 		c.t.Errorf("the editors are %q, want %q", got, want)
 	}
 }
 
 func (c core) wantBlamed(reason, template string, want board.UserID) {
 	c.t.Helper()
-	if r := (board.Report{Reason: reason, Template: template}); !c.groups[red].blame(&r) || r.User != want {
+	if r := (board.Report{Reason: reason, Template: template}); !c.shown[red].blame(&r) || r.User != want {
 		c.t.Errorf("a report of the %s of %q names %q, want %q", reason, template, r.User, want)
 	}
 }
@@ -96,18 +96,18 @@ func TestARemovalRevertsATrollsEdits(t *testing.T) {
 	}
 	c.put("ann", "a", "a", "", 50) // a move does not make the picture hers
 	c.put("bob", "b", "rude", "", 0)
-	c.must(c.decideDeleteTemplate(red, "bob", c.groups[red].Templates[2]))
+	c.must(c.decideDeleteTemplate(red, "bob", c.shown[red].Templates[2]))
 	c.put("bob", "d", "d", "rude", 0)
 	c.must(c.decideRemoveEditor(red, "ann", "ann"))
 	c.must(c.decideRename(red, "bob", "Rude"))
 	const trolled = "Rude, a rude 50, rude owl 0, d rude 0"
 	c.wantShown(trolled)
 
-	version := c.groups[red].Version
+	version := c.shown[red].Version
 	c.hide(0, "bob")
 	c.wantShown("Red, a owl 0, b owl 0, c owl 0")
-	if now := c.groups[red].Version; now <= version || c.edits[0].Version != now {
-		t.Errorf("the version went from %d to %d, and the live feed has %v", version, now, c.edits)
+	if now := c.shown[red].Version; now <= version || c.recentEdits[0].Version != now {
+		t.Errorf("the version went from %d to %d, and the live feed has %v", version, now, c.recentEdits)
 	}
 	c.hide(0)
 	c.wantShown(trolled)
@@ -155,12 +155,12 @@ func TestARemovalKeepsWhatIsOlderThanItsPeriod(t *testing.T) {
 func TestTemplatesThatComeBackKeepTheLimit(t *testing.T) {
 	c := newCore(t)
 	c.put("ann", "a", "", "owl", 0)
-	c.must(c.decideDeleteTemplate(red, "bob", c.groups[red].Templates[0]))
+	c.must(c.decideDeleteTemplate(red, "bob", c.shown[red].Templates[0]))
 	for i := range board.GroupTemplatesMax {
 		c.put("ann", fmt.Sprint(i), "", "owl", 0)
 	}
 	c.hide(0, "bob")
-	if got := c.groups[red].Templates; len(got) != board.GroupTemplatesMax || got[0].ID != "a" {
+	if got := c.shown[red].Templates; len(got) != board.GroupTemplatesMax || got[0].ID != "a" {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -192,7 +192,7 @@ func TestErasureReachesEarlierNamesAndTheLog(t *testing.T) {
 	c.must(&event.Event{Body: event.Erased{User: "ann"}}, nil)
 	c.hide(0, "bob")
 	c.wantShown("group aaaaaaaa")
-	if name := c.decisions[0].Name; name != "group aaaaaaaa" || c.knows("ann") {
+	if name := c.decisions[0].Name; name != "group aaaaaaaa" || c.mentions("ann") {
 		t.Errorf("the log has %q", name)
 	}
 }

@@ -33,7 +33,7 @@ const (
 func (st *state) warnings() []string {
 	var warnings []string
 	warn := func(limit int, format string) { warnings = append(warnings, fmt.Sprintf(format, limit)) }
-	if len(st.groups) >= groupsMax {
+	if len(st.shown) >= groupsMax {
 		warn(groupsMax, "The board has %d groups, so nobody can found another. "+
 			"Remove some: see placed ctl groups list.")
 	}

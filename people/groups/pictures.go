@@ -13,9 +13,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// picturesMax is how many pictures a node keeps in memory, at up to 130 KB each.
+// cachedPicturesMax is how many pictures a node keeps in memory, at up to 130 KB each.
 // The least recently used is evicted.
-const picturesMax = 256
+const cachedPicturesMax = 256
 
 // cachedPicture is read once, however many followers ask for it at the same time.
 type cachedPicture struct {
@@ -28,7 +28,7 @@ type cachedPicture struct {
 // The error is board.ErrNoGroup unless one of the group's templates has the picture now.
 func (s *Service) Picture(ctx context.Context, id board.GroupID, picture string) (plain, gzipped []byte, _ error) {
 	used := false
-	err := s.visit(ctx, id, 0, func(g *group) bool {
+	err := s.visit(ctx, id, anyVersion, func(g *group) bool {
 		used = g.hasPicture(picture)
 		return used
 	})

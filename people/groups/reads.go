@@ -35,9 +35,13 @@ func (s *Service) awaitLoaded(ctx context.Context) error {
 	}
 }
 
-// visit calls f with a group.
-// While the group is unknown or older than a version, or f returns false, it tries again for up to lagMax.
-func (s *Service) visit(ctx context.Context, id board.GroupID, version uint64, f func(*group) (current bool)) error {
+// anyVersion is the minVersion for a visit that accepts every version of the group.
+const anyVersion = 0
+
+// visit calls f with a shown group, or returns board.ErrNoGroup. f reports whether it has found what it looks for.
+// This node may lag behind others. So while the group is unknown or older than minVersion, or f returns false,
+// visit tries again for up to lagMax.
+func (s *Service) visit(ctx context.Context, id board.GroupID, minVersion uint64, f func(*group) (found bool)) error {
 	if err := s.awaitLoaded(ctx); err != nil {
 		return err
 	}
@@ -45,14 +49,15 @@ func (s *Service) visit(ctx context.Context, id board.GroupID, version uint64, f
 	for {
 		var err error
 		final := read(s, func(st *state) bool {
-			if g := st.groups[id]; g != nil {
-				return f(g) && g.Version >= version
+			if g := st.shown[id]; g != nil {
+				return f(g) && g.Version >= minVersion
 			}
 			err = board.ErrNoGroup
-			hidden := st.all[id] != nil && st.all[id].Version >= version
-			return hidden || st.gone[id] || !id.Valid()
+			hidden := st.all[id] != nil && st.all[id].Version >= minVersion
+			return hidden || st.dissolved[id] || !id.Valid()
 		})
-		if final || !s.cfg.Store.Capabilities().Shared || time.Since(began) > lagMax {
+		onlyWriter := !s.cfg.Store.Capabilities().Shared
+		if final || onlyWriter || time.Since(began) > lagMax {
 			return err
 		}
 		time.Sleep(recheckEvery)
@@ -78,7 +83,7 @@ func (s *Service) Known(id board.GroupID) board.Group {
 	}
 	s.lockForReading()
 	defer s.mu.RUnlock()
-	if g := s.state.groups[id]; g != nil {
+	if g := s.state.shown[id]; g != nil {
 		return g.Group
 	}
 	return board.Group{}
@@ -86,7 +91,7 @@ func (s *Service) Known(id board.GroupID) board.Group {
 
 // Summary is like Group, but returns a summary.
 func (s *Service) Summary(ctx context.Context, id board.GroupID) (found board.GroupSummary, _ error) {
-	err := s.visit(ctx, id, 0, func(g *group) bool {
+	err := s.visit(ctx, id, anyVersion, func(g *group) bool {
 		found = g.summary()
 		return true
 	})
@@ -99,7 +104,7 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 		return nil, err
 	}
 	list := read(s, func(st *state) (list []board.GroupSummary) {
-		for _, g := range st.groups {
+		for _, g := range st.shown {
 			if keep(&g.Group) {
 				list = append(list, g.summary())
 			}
@@ -116,7 +121,7 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 // Only an editor may ask; anybody else gets nobody.
 func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board.UserID) bool) []board.UserID {
 	return read(s, func(st *state) (members []board.UserID) {
-		g := st.groups[id]
+		g := st.shown[id]
 		if g == nil || !g.active.isEditor(editor) {
 			return nil
 		}
@@ -134,19 +139,20 @@ func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board
 	})
 }
 
-// Versions returns the group that a user follows and one other group, as far as they exist.
+// Versions returns the versions of the group that a user follows, and of the group with an ID.
+// Each is the zero value unless that group is shown.
 func (s *Service) Versions(user board.UserID, id board.GroupID) (followed, other board.GroupVersion) {
 	s.lockForReading()
 	defer s.mu.RUnlock()
-	return versionOf(s.state.following[user]), versionOf(s.state.groups[id])
+	return versionOf(s.state.following[user]), versionOf(s.state.shown[id])
 }
 
 // Edited returns the groups that were edited or removed since a Unix time in milliseconds, newest first.
-// It knows at most editsMax.
+// It knows at most recentEditsMax.
 func (s *Service) Edited(sinceMs int64) (groups []board.GroupVersion) {
 	s.lockForReading()
 	defer s.mu.RUnlock()
-	for _, e := range s.state.edits {
+	for _, e := range s.state.recentEdits {
 		if e.atMs >= sinceMs {
 			groups = append(groups, e.GroupVersion)
 		}
@@ -167,7 +173,7 @@ func (s *Service) Progress() uint64 {
 	if !s.journal.IsLoaded() {
 		return 0
 	}
-	return read(s, func(st *state) uint64 { return st.version + s.moderated.Load() + 1 })
+	return read(s, func(st *state) uint64 { return st.version + s.moderationApplied.Load() + 1 })
 }
 
 // Warnings describes the limits of the whole board that are reached, for operators.

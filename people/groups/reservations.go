@@ -21,7 +21,7 @@ const (
 	expireEveryMs = 5000
 )
 
-// Reservations gives the followers of a group different tiles.
+// Reservations gives the followers of a group different tiles to paint, so that they do not all place the same one.
 // The zero value is ready, and it is safe for concurrent use.
 // It is only advice: if it is lost, or two nodes each have one, some placements are wasted and nothing else happens.
 type Reservations struct {
@@ -57,8 +57,8 @@ func (r *Reservations) Reserve(request board.ReserveRequest, nowMs int64) board.
 	defer r.mu.Unlock()
 	r.expire(nowMs)
 	index := slices.IndexFunc(request.Tiles, func(at board.Point) bool {
-		h := r.held[spot{request.Group, at}]
-		return h.untilMs <= nowMs || h.user == request.User
+		held := r.held[spot{request.Group, at}]
+		return held.untilMs <= nowMs || held.user == request.User
 	})
 	h, known := r.helpers[request.User]
 	if len(request.Tiles) > 0 && (known || len(r.helpers) < helpersMax) {
@@ -69,15 +69,15 @@ func (r *Reservations) Reserve(request board.ReserveRequest, nowMs int64) board.
 		h.group = request.Group
 		h.untilMs = nowMs + request.HelpingMs
 		if index >= 0 {
-			h.spots = r.hold(request.User, h.spots, spot{request.Group, request.Tiles[index]}, nowMs)
+			h.spots = r.reserveSpot(request.User, h.spots, spot{request.Group, request.Tiles[index]}, nowMs)
 		}
 		r.helpers[request.User] = h
 	}
 	return board.Reservation{Index: index, Helping: r.helping[request.Group]}
 }
 
-// hold reserves a spot for a user, and returns the user's new list of spots.
-func (r *Reservations) hold(user board.UserID, spots []spot, next spot, nowMs int64) []spot {
+// reserveSpot reserves a spot for a user, and returns the user's new list of spots.
+func (r *Reservations) reserveSpot(user board.UserID, spots []spot, next spot, nowMs int64) []spot {
 	spots = slices.DeleteFunc(spots, func(s spot) bool { return s == next || r.held[s].user != user })
 	if len(spots) == reservedMax {
 		delete(r.held, spots[0])
@@ -101,7 +101,8 @@ func (r *Reservations) expire(nowMs int64) {
 		r.helpers = map[board.UserID]helper{}
 		r.helping = map[board.GroupID]int{}
 	}
-	if nowMs >= r.expiredMs && nowMs < r.expiredMs+expireEveryMs {
+	clockWentBack := nowMs < r.expiredMs
+	if !clockWentBack && nowMs < r.expiredMs+expireEveryMs {
 		return
 	}
 	r.expiredMs = nowMs

@@ -25,7 +25,7 @@ var (
 
 // editable returns a group if the user is among its editors, and edits are possible.
 func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
-	g := st.groups[id]
+	g := st.shown[id]
 	switch {
 	case g == nil:
 		return nil, board.ErrNoGroup
@@ -37,9 +37,10 @@ func (st *state) editable(id board.GroupID, user board.UserID) (*group, error) {
 	return g, nil
 }
 
-// owned is like editable, for the changes that only the founder may make. While a group has no founder, any editor may
-// make them, and thereby agrees to take over. Banned players cannot edit, so no group passes to one.
-func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
+// editableAsFounder is like editable, for the changes that only the founder may make.
+// While a group has no founder, any editor may make them, and thereby agrees to take over.
+// Banned players cannot edit, so no group passes to one.
+func (st *state) editableAsFounder(id board.GroupID, user board.UserID) (*group, error) {
 	g, err := st.editable(id, user)
 	if err == nil && !g.active.mayLead(user) {
 		return nil, errNotFounder
@@ -50,7 +51,7 @@ func (st *state) owned(id board.GroupID, user board.UserID) (*group, error) {
 // checkName returns an error that wraps board.ErrNameTaken if people could mistake the name for another group's.
 func (st *state) checkName(name board.Name, own board.GroupID) error {
 	for _, key := range nameKeys(name) {
-		for _, other := range st.bySkeleton[key] {
+		for _, other := range st.byNameKey[key] {
 			if other.ID != own {
 				return fmt.Errorf("%w: a group is called %q", board.ErrNameTaken, other.Name)
 			}
@@ -60,7 +61,7 @@ func (st *state) checkName(name board.Name, own board.GroupID) error {
 }
 
 // nameKeys returns keys that similar names share.
-// Unlike players, groups need more than spaces or punctuation to tell them apart.
+// Unlike the names of players, those of groups also count as similar if only spaces or punctuation differ.
 func nameKeys(name board.Name) []string {
 	words := strings.FieldsFunc(string(name), func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 	joined := board.Name(strings.Join(words, ""))
@@ -70,7 +71,7 @@ func nameKeys(name board.Name) []string {
 // foundedBy returns the groups whose founder a user is.
 func (st *state) foundedBy(user board.UserID) []*group {
 	var founded []*group
-	for _, g := range st.groups {
+	for _, g := range st.shown {
 		if g.active.isFounder(user) {
 			founded = append(founded, g)
 		}
@@ -94,11 +95,11 @@ func (st *state) decideFound(
 		err = errErased
 	case len(founded) >= foundedMax:
 		err = refused("you are the founder of %d groups. Dissolve one first", len(founded))
-	case len(st.groups) >= groupsMax:
+	case len(st.shown) >= groupsMax:
 		err = refused("this board has %d groups, and no room for more. Tell the host", groupsMax)
 	case st.full():
 		err = errJournalFull
-	case st.all[newID] != nil || st.gone[newID]:
+	case st.all[newID] != nil || st.dissolved[newID]:
 		err = board.ErrRegistryBusy // the retry draws another ID
 	default:
 		err = st.checkName(name, newID)
@@ -110,7 +111,7 @@ func (st *state) decideFound(
 }
 
 func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Name) (*event.Event, error) {
-	g, err := st.owned(id, user)
+	g, err := st.editableAsFounder(id, user)
 	if err != nil || g.Name == name {
 		return nil, err
 	}
@@ -121,7 +122,7 @@ func (st *state) decideRename(id board.GroupID, user board.UserID, name board.Na
 }
 
 func (st *state) decideListed(id board.GroupID, user board.UserID, listed bool) (*event.Event, error) {
-	g, err := st.owned(id, user)
+	g, err := st.editableAsFounder(id, user)
 	if err != nil || g.Listed == listed {
 		return nil, err
 	}
@@ -133,7 +134,7 @@ func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event.Eve
 	switch {
 	case err != nil || g.active.isFounder(user):
 		return nil, err
-	case g.active.led:
+	case g.active.hasFounder:
 		return nil, fmt.Errorf("%w: the group has a founder", board.ErrNotAllowed)
 	}
 	return event.New(id, event.EditorsSet{User: user, Editors: g.stored.editorsLedBy(user)}), nil
@@ -141,7 +142,7 @@ func (st *state) decideTakeOver(id board.GroupID, user board.UserID) (*event.Eve
 
 // decideAddEditor takes only followers, so that nobody's name appears on a group that they have never seen.
 func (st *state) decideAddEditor(id board.GroupID, user, editor board.UserID) (*event.Event, error) {
-	g, err := st.owned(id, user)
+	g, err := st.editableAsFounder(id, user)
 	switch {
 	case err != nil || g.active.isEditor(editor):
 		return nil, err
@@ -170,7 +171,7 @@ func (st *state) decideRemoveEditor(id board.GroupID, user, editor board.UserID)
 }
 
 func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event.Event, error) {
-	g := st.groups[id]
+	g := st.shown[id]
 	switch {
 	case g == nil:
 		return nil, board.ErrNoGroup
@@ -180,8 +181,8 @@ func (st *state) decideDissolve(id board.GroupID, user board.UserID) (*event.Eve
 	return event.New(id, event.Dissolved{}), nil
 }
 
-// currentTemplate returns a group's present version of a template that an editor has read. It returns
-// board.ErrEditConflict if that has another version. A template that does not exist is the zero value, with version 0.
+// currentTemplate returns the group's template with read.ID, or board.ErrEditConflict if its version is not
+// read.Version. A template that does not exist is the zero value, with version 0.
 func (g *group) currentTemplate(read board.Template) (board.Template, error) {
 	var current board.Template
 	if i := g.templateIndex(read.ID); i >= 0 {
@@ -235,7 +236,7 @@ func (st *state) decideUpload(
 	if _, err := st.decideTemplate(id, user, t, bounds); err != nil {
 		return nil, err
 	}
-	g := st.groups[id]
+	g := st.shown[id]
 	counted := max(bytes, pictureBytesMin)
 	switch {
 	case g.hasPicture(t.Picture):

@@ -105,7 +105,7 @@ func TestWhoMayChangeAGroup(t *testing.T) {
 	c.wants(board.ErrRefused)(c.decideRemoveEditor(red, "bob", "bob"))
 	c.must(c.decideDissolve(red, "bob"))
 	c.wants(board.ErrNoGroup)(c.follows("eve", red))
-	if len(c.following)+len(c.bySkeleton)+len(c.decisions) > 0 {
+	if len(c.following)+len(c.byNameKey)+len(c.decisions) > 0 {
 		t.Errorf("a dissolved group has left followers, its name, or an entry in the moderators' log: %+v", c.state)
 	}
 }
@@ -115,13 +115,13 @@ func TestAnEditNeedsTheTemplatesVersion(t *testing.T) {
 	conflict := c.wants(board.ErrEditConflict)
 	c.must(c.decideTemplate(red, "ann", flag("a"), bounds))
 	conflict(c.decideTemplate(red, "bob", flag("a"), bounds))
-	before := c.groups[red].Templates
+	before := c.shown[red].Templates
 	moved := board.Template{ID: "a", Version: before[0].Version, Rect: board.Rect{X: 5}}
 	c.must(c.decideTemplate(red, "bob", flag("b"), bounds)) // another template is no conflict
 	c.must(c.decideTemplate(red, "ann", moved, bounds))
 	conflict(c.decideTemplate(red, "bob", moved, bounds))
 	conflict(c.decideDeleteTemplate(red, "bob", moved))
-	now := c.groups[red].Templates[0]
+	now := c.shown[red].Templates[0]
 	if now.X != 5 || now.Width != 10 || now.Picture != "flag" || before[0].X != 0 {
 		t.Errorf("a move gave %+v, and left a reader with %+v", now, before[0])
 	}
@@ -133,11 +133,11 @@ func TestAnEditNeedsTheTemplatesVersion(t *testing.T) {
 func TestTemplatesOutlastAShrinkingBoard(t *testing.T) {
 	c := newCore(t)
 	c.must(c.decideTemplate(red, "ann", flag("a"), bounds))
-	small, edit := board.Rect{Width: 5, Height: 5}, c.groups[red].Templates[0]
+	small, edit := board.Rect{Width: 5, Height: 5}, c.shown[red].Templates[0]
 	edit.Title = "still there"
 	c.must(c.decideTemplate(red, "ann", edit, small))
 	for _, x := range []int{-1, 91, 1 << 62} {
-		edit = c.groups[red].Templates[0]
+		edit = c.shown[red].Templates[0]
 		edit.X = x
 		c.wants(board.ErrTemplate)(c.decideTemplate(red, "ann", edit, bounds))
 	}
@@ -160,7 +160,7 @@ func TestLimitsOfAGroup(t *testing.T) {
 	c.must(c.found("cccccccc", "ann", "Cyan"))
 	full(c.found("dddddddd", "ann", "Dark"))
 
-	edit := c.groups[red].Templates[0]
+	edit := c.shown[red].Templates[0]
 	edit.Picture = "another"
 	for range groupPictureBytesMax / pictureBytesMin {
 		c.must(c.decideUpload(red, "ann", edit, bounds, 1))
@@ -203,11 +203,11 @@ func TestErasureLeavesNoTrace(t *testing.T) {
 	c := newCore(t)
 	c.must(c.decideRename(red, "ann", "Ann's army"))
 	c.must(c.found("bbbbbbbb", "ann", "Ann alone"))
-	version := c.groups[red].Version
+	version := c.shown[red].Version
 	c.must(&event.Event{Body: event.Erased{User: "ann"}}, nil)
-	g := c.groups[red]
-	if g.Name != "group aaaaaaaa" || !slices.Equal(g.Editors, []board.UserID{board.NoFounder, "bob"}) || g.Version == version || len(c.groups) != 1 || c.knows("ann") {
-		t.Errorf("got %+v of %d groups, want only bob's, without its name", g, len(c.groups))
+	g := c.shown[red]
+	if g.Name != "group aaaaaaaa" || !slices.Equal(g.Editors, []board.UserID{board.NoFounder, "bob"}) || g.Version == version || len(c.shown) != 1 || c.mentions("ann") {
+		t.Errorf("got %+v of %d groups, want only bob's, without its name", g, len(c.shown))
 	}
 }
 
@@ -215,8 +215,8 @@ func TestABatchOfFollows(t *testing.T) {
 	c := newCore(t)
 	e, refusals := c.decideFollows([]follow{{"bob", ""}, {"eve", "unknown"}, {"bob", red}, {"ann", ""}, {"cy", red}})
 	c.must(e, nil)
-	if !slices.Equal(refusals, []error{nil, board.ErrNoGroup, nil, nil, nil}) || c.following["bob"] == nil || c.following["ann"] != nil || len(c.groups[red].followers) != 2 {
-		t.Errorf("got %v and the followers %v, want bob and cy", refusals, c.groups[red].followers)
+	if !slices.Equal(refusals, []error{nil, board.ErrNoGroup, nil, nil, nil}) || c.following["bob"] == nil || c.following["ann"] != nil || len(c.shown[red].followers) != 2 {
+		t.Errorf("got %v and the followers %v, want bob and cy", refusals, c.shown[red].followers)
 	}
 
 	largest := make([]follow, followsPerCommit)

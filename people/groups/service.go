@@ -62,8 +62,8 @@ type Config struct {
 	Reserve func(context.Context, board.ReserveRequest) (board.Reservation, error)
 	// Workers runs the background work. If it is nil, the service uses a group of its own.
 	Workers *worker.Group
-	// Restoring starts no background work, so the caller has to call Poll. An erasure could otherwise
-	// dissolve a group before CarryDecisions has handed it over.
+	// If Restoring is set, Open starts no background work, and the caller has to call Poll.
+	// An erasure could otherwise dissolve a group before CarryDecisions has handed it over.
 	Restoring bool
 }
 
@@ -73,23 +73,23 @@ type Config struct {
 // A change can fail with board.ErrNoGroup, with board.ErrRegistryBusy, or with an error that wraps
 // board.ErrNotAllowed, board.ErrRefused or board.ErrUnknown.
 type Service struct {
-	cfg         Config
-	journal     *journal.Journal[event.Event]
-	stopWorkers func()
-	follows     chan waitingFollow
-	pictures    *lru.Cache // of *cachedPicture, by ID
-	erasures    int        // how many of Erasures.Erased are done. Only Poll uses it
-	renewedAt   time.Time  // when the journal's goroutine has last renewed the quotas
+	cfg          Config
+	journal      *journal.Journal[event.Event]
+	stopWorkers  func()
+	follows      chan waitingFollow
+	pictures     *lru.Cache // of *cachedPicture, by ID
+	erasuresDone int        // how many of Erasures.Erased have left their groups. Only Poll uses it
+	renewedAt    time.Time  // when the journal's goroutine has last renewed the quotas
 
-	mu        sync.RWMutex // guards state
-	state     *state
-	moderated atomic.Uint64 // the Moderation.Revision that state has applied
+	mu                sync.RWMutex // guards state
+	state             *state
+	moderationApplied atomic.Uint64 // the Moderation.Revision that state has applied
 }
 
 // Open starts the service. It reads the journal in the background, so that the node need not wait for it.
 // Calls wait until then.
 func Open(cfg Config) *Service {
-	pictures, _ := lru.New(picturesMax) // only a size below 1 fails
+	pictures, _ := lru.New(cachedPicturesMax) // only a size below 1 fails
 	s := &Service{
 		cfg:      cfg,
 		pictures: pictures,
@@ -141,14 +141,15 @@ func (s *Service) Poll(ctx context.Context) error {
 	if err := s.journal.Poll(ctx); err != nil {
 		return err
 	}
-	if len(s.Warnings()) > 0 { // a full journal gets no commit, so apply never notices the next event
+	// Service.apply renews the quotas, but it runs only after a commit, and a used-up quota may prevent those.
+	if len(s.Warnings()) > 0 {
 		s.renewQuotas(ctx)
 	}
-	for _, user := range s.cfg.Erasures.Erased()[s.erasures:] {
+	for _, user := range s.cfg.Erasures.Erased()[s.erasuresDone:] {
 		if err := s.erase(ctx, user); err != nil {
 			return err
 		}
-		s.erasures++
+		s.erasuresDone++
 	}
 	return nil
 }
@@ -158,7 +159,7 @@ func (s *Service) erase(ctx context.Context, user board.UserID) error {
 	defer cancel()
 	return s.journal.Submit(ctx, journal.Urgent, func() (*event.Event, error) {
 		s.state.erased[user] = true // only the journal's goroutine uses the map
-		if !read(s, func(st *state) bool { return st.knows(user) }) {
+		if !read(s, func(st *state) bool { return st.mentions(user) }) {
 			return nil, nil
 		}
 		// This gets the time of the erasure. The board may have closed since then,
@@ -172,7 +173,7 @@ func (s *Service) erase(ctx context.Context, user board.UserID) error {
 type decideFunc func(*state) (*event.Event, error)
 
 // submit queues a change and waits for its outcome.
-// Removals and follows are urgent, so a flood of edits cannot keep them out.
+// The staff's decisions and follows are urgent, so a flood of edits cannot keep them out.
 // The change first reads other nodes' events. Without that, a refusal could be based on an outdated state.
 func (s *Service) submit(ctx context.Context, queue journal.Queue, decide decideFunc) error {
 	refresh := sync.OnceValue(s.journal.Refresh) // after a conflict, the journal has caught up already
@@ -208,11 +209,11 @@ func (s *Service) submitWithFeature(
 // lockForReading applies new removals and undos, and takes the read lock.
 // So they show as soon as this node knows them.
 func (s *Service) lockForReading() {
-	if revision := s.cfg.Moderation.Revision(); revision > s.moderated.Load() {
+	if revision := s.cfg.Moderation.Revision(); revision > s.moderationApplied.Load() {
 		s.mu.Lock()
-		if revision > s.moderated.Load() {
+		if revision > s.moderationApplied.Load() {
 			s.state.applyModeration(time.Now().UnixMilli())
-			s.moderated.Store(revision)
+			s.moderationApplied.Store(revision)
 		}
 		s.mu.Unlock()
 	}

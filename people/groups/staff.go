@@ -17,7 +17,7 @@ import (
 type decision struct {
 	board.GroupDecision
 	edit    uint64       // group.edits before the decision
-	namedBy board.UserID // who chose the name in it. Their erasure replaces that
+	namedBy board.UserID // who chose GroupDecision.Name. Erasing them replaces that name
 }
 
 // decisionOf returns the entry for an event of the staff that has just been applied to a group.
@@ -111,7 +111,7 @@ func (s *Service) Refresh(ctx context.Context) error {
 
 // Details returns a group with its authors, or board.ErrNoGroup.
 func (s *Service) Details(ctx context.Context, id board.GroupID) (found board.GroupDetails, _ error) {
-	err := s.visit(ctx, id, 0, func(g *group) bool {
+	err := s.visit(ctx, id, anyVersion, func(g *group) bool {
 		found = board.GroupDetails{Group: g.Group, NamedBy: g.view.name.author()}
 		found.Editors = slices.Clone(g.Editors)
 		found.Templates = append([]board.Template{}, g.Templates...) // these two are never null in JSON
@@ -129,7 +129,7 @@ func (s *Service) Details(ctx context.Context, id board.GroupID) (found board.Gr
 // is reported. The error is board.ErrNoGroup if the group or the template is not shown.
 func (s *Service) Blame(ctx context.Context, report board.Report) (board.Report, error) {
 	found := false
-	err := s.visit(ctx, report.Group, 0, func(g *group) bool {
+	err := s.visit(ctx, report.Group, anyVersion, func(g *group) bool {
 		found = g.blame(&report)
 		return found
 	})
@@ -180,15 +180,15 @@ func (s *Service) PlanRemoval(
 	return read(s, func(st *state) (changes board.GroupChanges) {
 		planned := judge{removed: removed, reversed: st.moderation.Reversed}
 		for _, g := range st.all {
-			now, then := g.view, g.viewBy(planned)
+			now, after := g.view, g.viewBy(planned)
 			switch {
-			case now.shown != then.shown:
+			case now.shown != after.shown:
 				changes.Groups++
 			case now.shown:
-				if now.name.value != then.name.value {
+				if now.name.value != after.name.value {
 					changes.Names++
 				}
-				changes.Templates += countChanged(now.templates, then.templates)
+				changes.Templates += countChanged(now.templates, after.templates)
 			}
 		}
 		return changes

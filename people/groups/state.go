@@ -9,29 +9,31 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// editsMax is how many edited groups a node remembers for the live feed. Beyond that, pages that poll can miss an edit.
-const editsMax = 64
+// recentEditsMax is how many edited groups a node remembers for the live feed.
+// Beyond that, pages that poll can miss an edit.
+const recentEditsMax = 64
 
-// edit says when a group got a version.
-type edit struct {
+// recentEdit says when a group got a version.
+type recentEdit struct {
 	board.GroupVersion
 	atMs int64
 }
 
-// state is the result of the journal up to a version, and of what moderation hides. Only readers and decisions depend
-// on the latter. So every node can apply every event, whatever it has heard of removals.
+// state holds the groups after the journal's events so far.
+// Moderation affects what readers see and which changes are allowed, but never whether an event can be applied.
+// So every node can apply every event, even if it has not heard of a removal yet.
 type state struct {
-	moderation Moderation
-	version    uint64
-	all        map[board.GroupID]*group
-	groups     map[board.GroupID]*group // those that are shown
-	gone       map[board.GroupID]bool   // the dissolved ones
-	bySkeleton map[string][]*group      // the shown ones, by their nameKeys. After an undo, two may share a name
-	following  map[board.UserID]*group
-	followers  int        // of the groups that are shown
-	decisions  []decision // by the staff, oldest first
-	edits      []edit     // the latest edit of each of the groups that were edited last, newest first
-	// erased comes from package people, not from this journal. A request of such a user may still be on its way.
+	moderation  Moderation
+	version     uint64                   // of the journal: how many events are applied
+	all         map[board.GroupID]*group // shown or not, but without the dissolved ones
+	shown       map[board.GroupID]*group
+	dissolved   map[board.GroupID]bool
+	byNameKey   map[string][]*group // the shown groups. After an undo, two may share a name
+	following   map[board.UserID]*group
+	followers   int          // of the groups that are shown
+	decisions   []decision   // by the staff, oldest first
+	recentEdits []recentEdit // newest first, at most one for each group
+	// erased has the erased users, so that their late requests are refused. It comes from package people.
 	erased map[board.UserID]bool
 
 	// dissolvedMs says when each group was dissolved, unless moderation was hiding it.
@@ -48,9 +50,9 @@ func newState(moderation Moderation) *state {
 	return &state{
 		moderation:  moderation,
 		all:         map[board.GroupID]*group{},
-		groups:      map[board.GroupID]*group{},
-		gone:        map[board.GroupID]bool{},
-		bySkeleton:  map[string][]*group{},
+		shown:       map[board.GroupID]*group{},
+		dissolved:   map[board.GroupID]bool{},
+		byNameKey:   map[string][]*group{},
 		following:   map[board.UserID]*group{},
 		erased:      map[board.UserID]bool{},
 		dissolvedMs: map[board.GroupID]int64{},
@@ -142,7 +144,7 @@ func (st *state) refresh(g *group) {
 	}
 	g.Version = st.versionNow(g) // first, so that the content is never older than its version
 	g.view = g.viewBy(st.judge())
-	if st.gone[g.ID] {
+	if st.dissolved[g.ID] {
 		g.view.shown = false
 	}
 	g.active = st.activeTeam(g)
@@ -159,20 +161,20 @@ func (st *state) refresh(g *group) {
 }
 
 func (st *state) addToShown(g *group) {
-	st.groups[g.ID] = g
+	st.shown[g.ID] = g
 	st.followers += len(g.followers)
 	for _, key := range nameKeys(g.Name) {
-		st.bySkeleton[key] = append(st.bySkeleton[key], g)
+		st.byNameKey[key] = append(st.byNameKey[key], g)
 	}
 }
 
 func (st *state) removeFromShown(g *group) {
-	delete(st.groups, g.ID)
+	delete(st.shown, g.ID)
 	st.followers -= len(g.followers)
 	for _, key := range nameKeys(g.Name) {
-		st.bySkeleton[key] = slices.DeleteFunc(st.bySkeleton[key], func(other *group) bool { return other == g })
-		if len(st.bySkeleton[key]) == 0 {
-			delete(st.bySkeleton, key)
+		st.byNameKey[key] = slices.DeleteFunc(st.byNameKey[key], func(other *group) bool { return other == g })
+		if len(st.byNameKey[key]) == 0 {
+			delete(st.byNameKey, key)
 		}
 	}
 }
@@ -180,10 +182,10 @@ func (st *state) removeFromShown(g *group) {
 // publish refreshes a group, and names its new version in the live feed.
 func (st *state) publish(g *group, atMs int64) {
 	st.refresh(g)
-	others := slices.DeleteFunc(st.edits, func(e edit) bool { return e.ID == g.ID })
-	others = others[:min(len(others), editsMax-1)]
-	latest := edit{GroupVersion: board.GroupVersion{ID: g.ID, Version: g.Version}, atMs: atMs}
-	st.edits = slices.Insert(others, 0, latest)
+	others := slices.DeleteFunc(st.recentEdits, func(e recentEdit) bool { return e.ID == g.ID })
+	others = others[:min(len(others), recentEditsMax-1)]
+	latest := recentEdit{GroupVersion: board.GroupVersion{ID: g.ID, Version: g.Version}, atMs: atMs}
+	st.recentEdits = slices.Insert(others, 0, latest)
 }
 
 // applyModeration publishes the groups that a new removal or undo concerns.
@@ -223,18 +225,18 @@ func (st *state) dissolve(g *group, atMs int64) {
 		delete(st.following, user)
 	}
 	delete(st.all, g.ID)
-	st.gone[g.ID] = true
+	st.dissolved[g.ID] = true
 }
 
 // erase takes a user out of all groups. The names that they chose go too, because they may contain their own.
 func (st *state) erase(user board.UserID, atMs int64) {
 	st.follow(user, nil)
 	for _, g := range st.all {
-		if !g.knows(user) {
+		if !g.mentions(user) {
 			continue
 		}
-		keepsFounder := g.stored.led && !g.stored.isFounder(user)
-		g.stored = team{editors: without(g.stored.editors, user), led: keepsFounder}
+		keepsFounder := g.stored.hasFounder && !g.stored.isFounder(user)
+		g.stored = team{editors: without(g.stored.editors, user), hasFounder: keepsFounder}
 		for i := range g.names {
 			if g.names[i].player() == user {
 				g.names[i].value = neutralName(g.ID)
@@ -255,10 +257,10 @@ func (st *state) erase(user board.UserID, atMs int64) {
 	}
 }
 
-// knows reports whether erasing a user would change anything.
-func (st *state) knows(user board.UserID) bool {
+// mentions reports whether erasing a user would change anything.
+func (st *state) mentions(user board.UserID) bool {
 	for _, g := range st.all {
-		if g.knows(user) {
+		if g.mentions(user) {
 			return true
 		}
 	}

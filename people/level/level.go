@@ -1,5 +1,8 @@
 // Package level keeps the board's level, and the operator's hold on it. It makes a feature wait while an older
-// release has to be able to read the board. Package feature explains levels and holds.
+// release has to be able to read the board. Package feature has the details.
+//
+// The level is a number that says which features the board may have stored. It never falls.
+// A hold keeps it from rising above the level of an older release, so that the operator can go back to that release.
 //
 // The journal of package people stores the level. Every node reads that journal at startup, and backups and resets
 // keep it. So no release starts on a board whose level it does not know.

@@ -4,6 +4,8 @@
 // A network is an IPv4 /24 or an IPv6 /48. The store holds only its ID, a hash that is keyed with the session key and a
 // random salt. Salts expire. After that, nobody can tie an ID to an address.
 //
+// A user's record says from which network they came. A closure refuses a network's newcomers until a certain time.
+//
 // The rows are JSON in the partitions of store.Claims, beside those of package people.
 // Their keys must sort before "user/", where that package's scans begin.
 //

@@ -36,16 +36,16 @@ const (
 // Origin is where a request comes from.
 type Origin struct {
 	Network netip.Prefix
-	Proxy   string // as in board.PainterGroup
+	Proxy   string // set if the network is really a proxy: the name of a CDN, or board.UnknownProxy
 }
 
 // record says where a user has come from.
 type record struct {
 	Network   string `json:"network,omitempty"`
-	Proxy     string `json:"proxy,omitempty"`   // as in board.PainterGroup
+	Proxy     string `json:"proxy,omitempty"`   // as in Origin
 	SaltMs    int64  `json:"salt_ms,omitempty"` // when the salt of that ID was made
 	ArrivedMs int64  `json:"arrived_ms,omitempty"`
-	// Erased is the only field of an erased user. It stops a queued write from recreating the record.
+	// Erased is the only field that is set for an erased user. It stops a queued write from recreating the record.
 	Erased bool `json:"erased,omitempty"`
 }
 
@@ -91,9 +91,10 @@ func (s *Service) NeedsRecord(user board.UserID) bool {
 // normally stored first. A crash can still lose it. The node then does not know the user, so a newcomer's retry or
 // their next placement queues it again.
 //
-// Most returning players have a record, and looking for it would cost a read. So for a player whom the node does not
-// know, Record only returns onTurn; otherwise that is nil. Call it with the placement's turn and the time of the
-// player's previous placement, or with zeros if these are unknown.
+// Most returning players have a record, and looking for it would cost a read. So Record queues nothing for a returning
+// player whom the node does not know. It returns onTurn instead, which queues the record if it may be missing.
+// Call onTurn with the placement's turn and the time of the player's previous placement, or with zeros if these are
+// unknown. For all other players, onTurn is nil.
 func (s *Service) Record(user board.UserID, from Origin, arrivedMs int64) (onTurn func(turn uint64, previousMs int64)) {
 	if !s.NeedsRecord(user) {
 		return nil

@@ -96,7 +96,8 @@ func (st *state) setClosed(id string, untilMs, nowMs int64) error {
 // CarryState gives a restored or reset board the salts and the closed networks of a newer board.
 // Otherwise, a restore would open networks and bring back expired salts. It returns how many closures were new.
 //
-// Set keepOwn if the other board lacks some of the restored board's history. It then only adds to the state.
+// Set keepOwn if the newer board lacks some of the restored board's history.
+// CarryState then adds to the restored board's state, and does not replace it.
 // CarryState skips a state that it cannot read, and calls unreadable.
 func CarryState(
 	ctx context.Context, from, to store.Store, keepOwn bool, unreadable func(error),

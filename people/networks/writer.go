@@ -113,7 +113,7 @@ func (s *Service) writeAndRemember(ctx context.Context, a arrival) error {
 		s.signIns.Remove(a.user)
 		s.dueMs.Add(a.user, dueMs)
 	case ctx.Err() != nil:
-		s.enqueue(a) // for flush
+		s.enqueue(a) // the service is stopping, so leave the record to flush
 	default:
 		s.dueMs.Add(a.user, time.Now().Add(retryAfter).UnixMilli())
 	}

@@ -13,9 +13,9 @@ import (
 const (
 	// PerHour is how many reports one user may send.
 	PerHour = 5
-	// sharedPartsMax is how many parts may wait, whoever has sent them.
+	// sharedPartsMax is the number of waiting parts from which on ownPartsMax applies.
 	sharedPartsMax = 500
-	// ownPartsMax is how many waiting parts each user may have beyond that. So a flood cannot keep others out.
+	// ownPartsMax is how many waiting parts one user may then have. So a flood cannot keep others out.
 	ownPartsMax = 5
 	// waitingMax is how long the list of waiting reports may be. Filling it takes 300 identities.
 	waitingMax = 2000

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// laterNotesMax is how many notes a report shows after the first one, so that it fits into one commit.
-	// Further ones are only counted.
+	// laterNotesMax is how many notes (a part's reason and text) a report shows after the first one.
+	// So it fits into one commit. Further ones are only counted.
 	laterNotesMax = 30
 	// reportersListedMax is how many reporters a report names. Further ones show once earlier ones are removed.
 	reportersListedMax = 30
@@ -65,7 +65,7 @@ func (p parts) merged() board.Report {
 	return report
 }
 
-// repeats reports whether a part has neither another reason nor another text than an earlier one.
+// repeats reports whether a part has the reason of an earlier one, and either the same text or none.
 func repeats(part, earlier *board.Report) bool {
 	return part.Reason == earlier.Reason && (part.Text == "" || part.Text == earlier.Text)
 }

@@ -12,7 +12,7 @@ type Event struct {
 	Body  Body
 
 	// Attempt is random, so that a node recognises its own event.
-	// If it is empty, the service sets both these fields when it appends the event.
+	// If it is empty, the service sets Attempt and AtMs when it appends the event.
 	Attempt string
 	AtMs    int64
 }
@@ -66,7 +66,7 @@ type Renamed struct {
 type EditorsSet struct {
 	User    board.UserID // 0.3.0 did not store it
 	Editors []board.UserID
-	// Appointed is the editor whom the event adds, if any. They start afresh, even if a removal has concerned them.
+	// Appointed is the editor whom the event adds, if any. An earlier removal of that player no longer excludes them.
 	Appointed board.UserID
 }
 
