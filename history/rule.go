@@ -21,6 +21,7 @@ import (
 //   - An active clear is a public placement of colour 0 on every tile of its rectangle, unless an active rollback
 //     of everybody's placements selects it. On each tile, the clear takes effect at its journal record.
 //     A tile that already had colour 0 has no such record, so there it takes effect at the job's start.
+//     That only orders it among the tile's placements. A rollback always selects it by the job's start.
 //   - A stamp is like a clear, with colours. It has a record on every tile that it covers.
 //   - What rollbacks and undos write is not public. These writes only make the board show what this rule says.
 //   - The rule may lack a job, such as one that is newer than the rule. What that job has written is public,

@@ -204,6 +204,7 @@ func (c *claimCarrier) renameIfTaken(ctx context.Context, user board.UserID, nam
 }
 
 // claimedByOther reports whether somebody else holds a user's name on the target, but did not on the source.
+// The same other holder on both boards is no conflict: the two users were allowed to share the row.
 func (c *claimCarrier) claimedByOther(ctx context.Context, user board.UserID, name board.Name) (bool, error) {
 	claimed := false
 	for _, key := range rows.NameKeys(name) {

@@ -93,8 +93,9 @@ func (n *Names) claimForUser(ctx context.Context, c *board.Claim) (board.NameEnt
 	if proof != registry.NoProof {
 		return entry, invalid
 	}
-	fromClaimant := row != nil && row.Link == rows.LinkID(c) // nobody else may learn the user's current name
-	if fromClaimant && row.Name != board.Name(c.Name) {
+	// The same link means that this caller made the row. Nobody else may learn the user's current name.
+	madeTheRow := row != nil && row.Link == rows.LinkID(c)
+	if madeTheRow && row.Name != board.Name(c.Name) {
 		return board.NameEntry{}, registry.AlreadyNamedError(entry.FullName())
 	}
 	return board.NameEntry{}, registry.TakenError(board.Name(c.Name))
@@ -151,8 +152,9 @@ func (n *Names) insertRow(ctx context.Context, c *board.Claim) (*rows.Claim, err
 func (n *Names) reserveClaimed(ctx context.Context, c *board.Claim) error {
 	name := board.Name(c.Name)
 	wanted := reservation{name: name, holder: rows.Holder{User: c.User}}
-	// Bots at one network address may take names that look alike, such as bot1 and botl. These share one row,
-	// which names only the first user. The others can be found only if their name is also their ID.
+	// Bots at one network address may take names that look alike, such as bot1 and botl. They share the row
+	// of the holder with that address. The row names only the first user, so a lookup by name finds the others
+	// only through their ID. That is why they may share it only if the name is the ID.
 	nameIsID := c.User == c.Name
 	if nameIsID {
 		wanted.holder.Address = c.Address

@@ -44,7 +44,8 @@ func (r *reserver) reserve(ctx context.Context, wanted ...reservation) error {
 	return inParallel(len(wanted), func(i int) error { return r.insertRows(ctx, wanted[i]) })
 }
 
-// raiseLevelFor raises the board's level before a name is given out, unless older nodes run and can read that name.
+// raiseLevelFor makes the board keep names in rows, before a name is given out. It fails if the board may not yet.
+// While release 0.2.0 must read the board, a name that fits the short form needs no rows.
 func (r *reserver) raiseLevelFor(ctx context.Context, name board.Name) error {
 	fitsShortForm := name.Long() == ""
 	if fitsShortForm && r.level.NamesAreIDs() {
@@ -86,9 +87,10 @@ func (r *reserver) checkHolder(ctx context.Context, wanted reservation, holder *
 	if holder == nil {
 		return nil
 	}
-	sameUser := holder.User == wanted.holder.User && !holder.Erased
+	// Both users are empty if the journal gives out both names. The registry then decides whether the name is free.
+	sameHolder := holder.User == wanted.holder.User && !holder.Erased
 	sameAddress := holder.Address != "" && holder.Address == wanted.holder.Address
-	if sameUser || sameAddress {
+	if sameHolder || sameAddress {
 		return nil
 	}
 	if wanted.mayShare != nil {

@@ -63,8 +63,8 @@ func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) 
 }
 
 // shardSettledBeforeMs returns a time before which all placements of a shard are in the blocks' journals.
-// The shard must have committed since that time, unless the time is more than settledAfterMs ago.
-// And its outbox must hold no earlier placement.
+// That is the time of its last commit, or settledAfterMs ago if that is later.
+// It is never later than the oldest placement in its outbox.
 func shardSettledBeforeMs(ctx context.Context, st history.Reader, shard int, now time.Time) (int64, error) {
 	head, err := st.Head(ctx, store.Shard(shard))
 	if err != nil {

@@ -27,7 +27,8 @@ func (b *Bulk) UndoRemoval(ctx context.Context, undo board.BulkAction) error {
 	})
 }
 
-// undosOfThisEpoch returns the undos in effect since the last reset or restore. The jobs of earlier undos may be gone.
+// undosOfThisEpoch returns the undos in effect since the last reset or restore.
+// A reset or restore may have dropped the jobs that carried out earlier undos, so those can be made again.
 func (st *State) undosOfThisEpoch() undoList {
 	isEarlier := func(undo *board.BulkAction) bool { return undo.AtMs <= st.earlierEpochMs }
 	return slices.DeleteFunc(undosInEffect(st.actions), isEarlier)
@@ -110,6 +111,7 @@ func (b *Bulk) plan(
 	counts.Removals = len(actionIDs)
 	reports := b.reports.ReversedBy(&undo)
 	counts.Reports = len(reports)
+	// The counts say what is reversed. Reversing a ban lifts it, and reversing an unban brings the ban back.
 	counts.Bans, counts.Unbans = b.state.countBanChanges(&undo, rows, nowMs)
 
 	reversesBan := slices.ContainsFunc(b.state.singleBans, func(ban board.Ban) bool {

@@ -149,8 +149,8 @@ func (i *Identifier) Caller(r *http.Request, needed route.Role) (route.Caller, e
 	return caller, nil
 }
 
-// roleOf returns the role of an identity. The roles rise from Stranger over Anyone, SignedIn, Player and Named to
-// those of the staff. A banned user is never more than SignedIn.
+// roleOf returns the role of an identity. From lowest to highest, the roles are Stranger, Anyone, SignedIn,
+// Player (not banned, but perhaps anonymous), Named, and those of the staff. A banned user is at most SignedIn.
 //
 // It may return a lower role than the user has, if that is all that the route needs.
 // So most requests cost no lookup of a ban, and the staff counts as Named on the routes of players.
