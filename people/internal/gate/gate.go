@@ -5,6 +5,7 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"hash/maphash"
 	"log/slog"
 	"sync/atomic"
@@ -55,6 +56,9 @@ func (g *Gate) Run(ctx context.Context, key string, f func(context.Context) erro
 	case slot <- struct{}{}:
 		defer func() { <-slot }()
 	case <-ctx.Done():
+		if errors.Is(ctx.Err(), context.Canceled) { // a visitor who hangs up is no sign of overload
+			return board.ErrRegistryBusy
+		}
 		return g.refuse()
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), journal.CommitTimeout)
