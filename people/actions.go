@@ -25,71 +25,78 @@ type actionLog struct {
 }
 
 // apply logs an event that the registry has applied.
-// It skips what players do for themselves, because that would push the moderators' actions out.
 func (l *actionLog) apply(e *event.Event, reg *registry.Registry) {
-	add := func(kind board.ActionKind, by, why string, action board.Action) {
-		action.Kind, action.By, action.Why = kind, by, why
+	for _, action := range actionsOf(e.Body, reg) {
 		action.AtMs = e.AtMs
 		l.latest = append(l.latest, action)
 		if len(l.latest) > actionsMax {
 			l.latest = l.latest[1:]
 		}
 	}
-	// about describes a change to count entries. It names the user of the first one.
-	about := func(firstEntryID string, count int, role board.Role) board.Action {
-		return board.Action{Name: reg.ByID(firstEntryID).User, Count: count, Role: role}
-	}
-	switch body := e.Body.(type) {
-	case event.Created:
-		kind := board.ActionInvite
-		if body.Role != board.RoleNone {
-			kind = board.ActionRole
-		}
-		add(kind, body.By, body.Why, about(body.Entries[0].ID, len(body.Entries), body.Role))
-	case event.FirstHost:
-		add(board.ActionRole, string(body.Owner.ID()), "", about(body.ID, 1, board.RoleHost))
-	case event.RoleSet:
-		add(board.ActionRole, body.By, body.Why, about(body.Entry.ID, 1, body.Role))
-	case event.Revoked:
-		add(board.ActionRevoke, body.By, body.Why, about(body.Entries[0].ID, len(body.Entries), board.RoleNone))
-	case event.LinkReplaced:
-		if !body.Request.IsFrom(body.User) {
-			add(board.ActionNewLink, body.Request.By, body.Request.Why, about(body.ID, 1, body.Role))
-		}
-	case event.Renamed:
-		add(board.ActionRename, body.Request.By, body.Request.Why, board.Action{Name: body.User})
-	case event.Erased:
-		if !body.Request.IsFrom(body.User) {
-			add(board.ActionErase, body.Request.By, body.Request.Why, board.Action{Name: body.User})
-		}
-	case event.RoomSet:
-		kind := board.ActionRoomOn
-		if body.Seed == "" {
-			kind = board.ActionRoomOff
-		}
-		add(kind, body.By, body.Why, board.Action{})
-	case event.Corrected:
-		for _, kind := range correctionKinds(body.EventCorrection) {
-			add(kind, body.By, body.Why, board.Action{Count: body.Number}) // here, Count is the finished event's number
-		}
-	case event.LinkUsed, event.Claimed, event.Upgraded:
-		// The log does not show these.
-	case event.Reported, event.ReportHandled, event.Banned, event.BansFound, event.BulkBegun, event.BulkFinished:
-		// The log gets these from packages reports and bans.
-	}
 }
 
-// correctionKinds returns what a correction does: it may rename a finished event, and hide or show it.
-func correctionKinds(c board.EventCorrection) []board.ActionKind {
-	var kinds []board.ActionKind
+// actionsOf returns what the log shows of an event, without the time.
+// It skips what players do for themselves, because that would push the moderators' actions out.
+func actionsOf(body event.Body, reg *registry.Registry) []board.Action {
+	var a board.Action
+	switch b := body.(type) {
+	case event.Created:
+		a = board.Action{Kind: board.ActionInvite, By: b.By, Why: b.Why, Count: len(b.Entries), Role: b.Role}
+		a.Name = reg.ByID(b.Entries[0].ID).User
+		if b.Role != board.RoleNone {
+			a.Kind = board.ActionRole
+		}
+	case event.FirstHost:
+		a = board.Action{Kind: board.ActionRole, By: string(b.Owner.ID()), Count: 1, Role: board.RoleHost}
+		a.Name = reg.ByID(b.ID).User
+	case event.RoleSet:
+		a = board.Action{Kind: board.ActionRole, By: b.By, Why: b.Why, Count: 1, Role: b.Role}
+		a.Name = reg.ByID(b.Entry.ID).User
+	case event.Revoked:
+		a = board.Action{Kind: board.ActionRevoke, By: b.By, Why: b.Why, Count: len(b.Entries)}
+		a.Name = reg.ByID(b.Entries[0].ID).User
+	case event.LinkReplaced:
+		if b.Request.IsFrom(b.User) {
+			return nil
+		}
+		a = board.Action{Kind: board.ActionNewLink, By: b.Request.By, Why: b.Request.Why, Count: 1, Role: b.Role}
+		a.Name = reg.ByID(b.ID).User
+	case event.Renamed:
+		a = board.Action{Kind: board.ActionRename, By: b.Request.By, Why: b.Request.Why, Name: b.User}
+	case event.Erased:
+		if b.Request.IsFrom(b.User) {
+			return nil
+		}
+		a = board.Action{Kind: board.ActionErase, By: b.Request.By, Why: b.Request.Why, Name: b.User}
+	case event.RoomSet:
+		a = board.Action{Kind: board.ActionRoomOn, By: b.By, Why: b.Why}
+		if b.Seed == "" {
+			a.Kind = board.ActionRoomOff
+		}
+	case event.Corrected:
+		return correctionActions(b)
+	case event.LinkUsed, event.Claimed, event.Upgraded:
+		return nil // the log does not show these
+	case event.Reported, event.ReportHandled, event.Banned, event.BansFound, event.BulkBegun, event.BulkFinished:
+		return nil // the log gets these from packages reports and bans
+	}
+	return []board.Action{a}
+}
+
+// correctionActions returns what a correction does: it may rename a finished event, and hide or show it.
+func correctionActions(c event.Corrected) []board.Action {
+	var actions []board.Action
+	action := board.Action{By: c.By, Why: c.Why, Count: c.Number}
 	if c.Title != nil {
-		kinds = append(kinds, board.ActionRenameEvent)
+		action.Kind = board.ActionRenameEvent
+		actions = append(actions, action)
 	}
-	if c.Hidden == nil {
-		return kinds
+	if c.Hidden != nil {
+		action.Kind = board.ActionShowEvent
+		if *c.Hidden {
+			action.Kind = board.ActionHideEvent
+		}
+		actions = append(actions, action)
 	}
-	if *c.Hidden {
-		return append(kinds, board.ActionHideEvent)
-	}
-	return append(kinds, board.ActionShowEvent)
+	return actions
 }

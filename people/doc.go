@@ -6,7 +6,7 @@
 //   - An entry (board.NameEntry) records that a user owns a name. It begins as an invite, which a host makes,
 //     or as a claim, which a player makes.
 //   - A link is an entry's ID. Package auth derives the user's secret sign-in URL from it.
-//   - The short form of a name is its first 48 bytes, because the protocols have no room for more (board.Name).
+//   - The short form of a name is its beginning, of at most 48 bytes. The protocols have no room for more.
 //   - A sign-in mode is external if names come from an identity provider or a proxy.
 //   - A generated ID is a user ID that placed has made up, such as "anon-4fpc". Any other ID was the user's first name.
 //   - A proof lets a player claim their own name again: an account, a password or, for a bot, a network address.

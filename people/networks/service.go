@@ -78,7 +78,8 @@ func Open(ctx context.Context, cfg Config) *Service {
 		},
 		worker.Worker{
 			Name: "network-records", Round: s.writeRecords,
-			Outage: "cannot record the networks of some players, so groups of painters lack them until they place again",
+			Outage: "cannot record the networks of some players, " +
+				"so groups of painters lack them until they place again",
 		},
 	)
 	return s

@@ -109,7 +109,7 @@ func (s *stored) setBody(body Body) {
 		s.setNewEntries(b.Entries...)
 	case LinkUsed:
 		s.Kind = kindLinkUsed
-		s.setNewEntries(NewEntry(b))
+		s.setNewEntries(NewEntry(b)) // it has the same fields
 	case Claimed:
 		s.Kind = kindClaimed
 		s.SinceMs, s.WaitMs = b.SinceMs, b.WaitMs
@@ -164,6 +164,7 @@ func (s *stored) setBody(body Body) {
 	}
 }
 
+// setNewEntries sets the lists of IDs, names and users. It omits a list that says nothing.
 func (s *stored) setNewEntries(entries ...NewEntry) {
 	for _, entry := range entries {
 		s.IDs = append(s.IDs, entry.ID)
@@ -178,6 +179,7 @@ func (s *stored) setNewEntries(entries ...NewEntry) {
 	}
 }
 
+// setRefs sets the lists of IDs, users and modes. It omits the last two if no Ref has a user.
 func (s *stored) setRefs(refs ...Ref) {
 	for _, ref := range refs {
 		s.IDs = append(s.IDs, ref.ID)
@@ -268,6 +270,7 @@ func (s *stored) checkedBody(want shape) (Body, error) {
 	return body, body.validate()
 }
 
+// listsFit reports whether the lists have the lengths that a shape needs.
 func (s *stored) listsFit(want shape) bool {
 	fits := func(length int) bool { return length == 0 || length == len(s.IDs) }
 	parallel := fits(len(s.Names)) && fits(len(s.Users)) && fits(len(s.Modes))

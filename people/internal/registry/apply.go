@@ -50,14 +50,15 @@ func (reg *Registry) Apply(e *event.Event) Effects {
 	case event.Created:
 		return reg.applyCreated(e, body)
 	case event.LinkUsed:
-		entry := reg.resolve(event.Ref{ID: body.ID}, body.Owner, e.AtMs)
+		entry := reg.entryFor(event.Ref{ID: body.ID}, e.AtMs)
+		reg.assignIfFree(entry, body.Owner, noAccount, e.AtMs)
 		entry.UsedMs = e.AtMs
 	case event.Claimed:
 		reg.applyClaimed(e, body)
 	case event.FirstHost:
 		return reg.applyFirstHost(e, body)
 	case event.RoleSet:
-		entry := reg.resolve(body.Entry, event.Owner{User: body.Entry.User}, e.AtMs)
+		entry := reg.entryFor(body.Entry, e.AtMs)
 		reg.setRole(entry, body.Role)
 		return Effects{Changed: []board.UserID{entry.User}}
 	case event.Revoked:
@@ -167,7 +168,7 @@ func (reg *Registry) applyLinkReplaced(e *event.Event, link event.LinkReplaced) 
 func (reg *Registry) applyRevoked(e *event.Event, revoked event.Revoked) Effects {
 	var effects Effects
 	for _, ref := range revoked.Entries {
-		entry := reg.resolve(ref, event.Owner{User: ref.User}, e.AtMs)
+		entry := reg.entryFor(ref, e.AtMs)
 		entry.RevokedMs = e.AtMs
 		if entry.User != "" {
 			effects.SignedOut = append(effects.SignedOut, entry.User)
@@ -186,6 +187,7 @@ func (reg *Registry) add(entry *board.NameEntry) *board.NameEntry {
 	return entry
 }
 
+// setRole gives an entry a role, and remembers that it has had one.
 func (reg *Registry) setRole(entry *board.NameEntry, role board.Role) {
 	entry.Role = role
 	if role != board.RoleNone {
@@ -197,18 +199,20 @@ func (reg *Registry) setRole(entry *board.NameEntry, role board.Role) {
 	}
 }
 
-// resolve returns the entry that an event refers to. If the entry has no user yet, it gets owner.
+// entryFor returns the entry that an event refers to.
 // The first event about a claim in a row adds its entry. That entry's times stay in the row.
-func (reg *Registry) resolve(ref event.Ref, owner event.Owner, atMs int64) *board.NameEntry {
+func (reg *Registry) entryFor(ref event.Ref, atMs int64) *board.NameEntry {
 	entry := reg.byID[ref.ID]
 	if entry == nil {
 		entry = reg.add(&board.NameEntry{ID: ref.ID, SignIn: ref.SignIn, UsedMs: atMs})
 		reg.beganAsRow[entry.ID] = true
 	}
-	const noAccount = ""
-	reg.assignIfFree(entry, owner, noAccount, atMs)
+	reg.assignIfFree(entry, event.Owner{User: ref.User}, noAccount, atMs)
 	return entry
 }
+
+// noAccount is the account of an owner who has none.
+const noAccount = ""
 
 // assignIfFree gives an entry its owner, unless it has one.
 // If the user or the account has an earlier entry, that one stays, and this one is revoked. Only a restore causes that.
