@@ -38,10 +38,5 @@ func indexUndos(jobs []store.Job) undoIndex {
 
 // isActive reports whether a job is in effect. It is, unless one of its undos is in effect.
 func (undos undoIndex) isActive(job *store.Job) bool {
-	for _, undo := range undos[job.Number] {
-		if undos.isActive(undo) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(undos[job.Number], undos.isActive)
 }

@@ -104,13 +104,13 @@ func (a *API) ServeWithScripts(w http.ResponseWriter, r *http.Request, pairs [][
 // withScripts returns an index with scripts at the start of its head, and their hashes for allowScripts.
 // An index without a head, such as plainIndex, is shown as text.
 func withScripts(index []byte, scripts []script) (body []byte, hashes string) {
-	var elements string
+	var elements strings.Builder
 	for _, s := range scripts {
 		var idAttribute string
 		if s.id != "" {
 			idAttribute = ` id="` + html.EscapeString(s.id) + `"`
 		}
-		elements += "<script" + idAttribute + ">" + s.source + "</script>\n"
+		elements.WriteString("<script" + idAttribute + ">" + s.source + "</script>\n")
 		sum := sha256.Sum256([]byte(s.source))
 		hashes += " 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 	}
@@ -119,5 +119,5 @@ func withScripts(index []byte, scripts []script) (body []byte, hashes string) {
 		before = "<!doctype html>\n"
 		after = headEnd + "\n<pre>" + html.EscapeString(string(index)) + "</pre>"
 	}
-	return []byte(before + headStart + "\n" + elements + "\n" + after), hashes
+	return []byte(before + headStart + "\n" + elements.String() + "\n" + after), hashes
 }
