@@ -86,7 +86,7 @@ func actionsOf(body event.Body, reg *registry.Registry) []board.Action {
 // correctionActions returns what a correction does: it may rename a finished event, and hide or show it.
 func correctionActions(c event.Corrected) []board.Action {
 	var actions []board.Action
-	action := board.Action{By: c.By, Why: c.Why, Count: c.Number}
+	action := board.Action{By: c.By, Why: c.Why, Count: c.Number} // here, Count is the finished event's number
 	if c.Title != nil {
 		action.Kind = board.ActionRenameEvent
 		actions = append(actions, action)
