@@ -72,7 +72,12 @@ func moderateRoutes(deps *Deps, users *staff.UserFinder, pictures *staff.Picture
 		&moderate.ModeratorUndo{Moderation: deps.Moderation, Board: deps.Board, Registry: deps.Registry, Users: users},
 		moderate.NewPainters(deps.Moderation, deps.Registry.Directory),
 		&moderate.Reports{Registry: deps.Registry, RegistryErrors: deps.Auth.RegistryErrors},
-		&moderate.Groups{Groups: deps.Groups, Moderation: deps.Moderation, Names: deps.Registry.Directory, Users: users},
+		&moderate.Groups{
+			Groups:     deps.Groups,
+			Moderation: deps.Moderation,
+			Names:      deps.Registry.Directory,
+			Users:      users,
+		},
 	)
 }
 
