@@ -31,12 +31,14 @@ func (s *rankerTrap) Journal(ctx context.Context, p store.Partition, from uint64
 			if !yield(entry, err) {
 				return
 			}
-			if p.Class == store.ClassBlock && bytes.Contains(debug.Stack(), []byte("Ranker")) && s.armed.Swap(false) {
+			if p.Class == store.ClassBlock && calledByRanker() && s.armed.Swap(false) {
 				panic("a bug in the ranker")
 			}
 		}
 	}
 }
+
+func calledByRanker() bool { return bytes.Contains(debug.Stack(), []byte("/history/ranking.")) }
 
 // A bug in a side feature must not end the event.
 func TestNodeSurvivesAPanicOfTheRanker(t *testing.T) {
