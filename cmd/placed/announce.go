@@ -76,8 +76,8 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	if warning := server.PrivacyWarning(); warning != "" {
 		fmt.Fprintf(s.Err, "WARNING: %s.\n", warning)
 	}
-	behindProxy := c.PublicURL != "" || len(c.TrustedProxies) > 0
-	if loopback && c.Domain == "" && !behindProxy {
+	// With a public URL, others reach even a loopback address, through a proxy.
+	if loopback && c.Domain == "" && c.PublicURL == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
 		if mode == auth.Open && c.EdgeOf == "" && server.Auth().Links.HostCode() != "" { // a board with a host is past its first try
 			fmt.Fprint(s.Out, newcomerTips)

@@ -80,11 +80,9 @@ func TestStartupBehindAProxy(t *testing.T) {
 	wantContains(t, local.stdout.String(), advice)
 	wantLacks(t, local.stderr.String(), warning)
 
-	for _, flag := range []string{"--public-url=http://board.localhost", "--trusted-proxies=127.0.0.1"} {
-		proxied := startPlaced(t, append(flags, flag)...)
-		wantLacks(t, proxied.stdout.String(), advice)
-		wantContains(t, proxied.stderr.String(), warning)
-	}
+	proxied := startPlaced(t, append(flags, "--public-url", "http://board.localhost")...)
+	wantLacks(t, proxied.stdout.String(), advice)
+	wantContains(t, proxied.stderr.String(), warning)
 }
 
 // TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses and warns about --auth=open.
