@@ -3,17 +3,16 @@ package gate
 import (
 	"context"
 	"errors"
-	"log/slog"
-	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testlog"
 )
 
 // Operators who get a warning for each visitor who hangs up stop believing it.
 func TestOnlyOverloadCausesTheWarning(t *testing.T) {
-	var log strings.Builder
-	g := New(slog.New(slog.NewTextHandler(&log, nil)))
+	var log testlog.Buffer
+	g := New(log.Logger())
 	// warns makes a claim wait behind another one until ctx ends, and reports whether the log has a warning.
 	warns := func(ctx context.Context) bool {
 		err := g.Run(t.Context(), "visitor", func(context.Context) error {
@@ -22,7 +21,7 @@ func TestOnlyOverloadCausesTheWarning(t *testing.T) {
 		if !errors.Is(err, board.ErrRegistryBusy) {
 			t.Fatalf("got %v, want %v", err, board.ErrRegistryBusy)
 		}
-		return strings.Contains(log.String(), "faster than the store")
+		return log.Count("faster than the store") > 0
 	}
 
 	hungUp, hangUp := context.WithCancel(t.Context())
