@@ -14,6 +14,11 @@ import (
 // resume returns the frames after a tick, if the ring still holds all of them.
 func (f *Feed) resume(m GetResume) ResumeReply {
 	r := ResumeReply{Session: m.Session, Tick: f.frameNumber}
+	if f.next != nil {
+		// A new subscriber may have greeted the client with these settings already. If they shrink the board, the
+		// client has dropped chunks, and only a fresh base tells it their sequences again.
+		return r
+	}
 	missed := f.frameNumber - m.Tick
 	if m.Tick > f.frameNumber || m.Tick < f.resumable || missed > uint64(len(f.ring)) {
 		return r

@@ -231,15 +231,24 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 	sess.whole, sess.chunks = m.Whole, m.Chunks
 	sess.basesUnsent = min(sess.basesUnsent+1, sessionRepliesMax)
 	sess.missed, sess.repairID = nil, 0
-	r := m.Resume
-	if m.Whole && r != nil && r.Epoch == s.hello.Epoch && r.Incarnation == s.hello.Incarnation && r.Tick <= s.tick {
+	if s.mayResume(m) {
 		s.counters.Resumes++
 		sess.state, sess.requestedAtMs = sessionResuming, wallMs
 		s.markUnsettled(sess)
-		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, Tick: r.Tick}})
+		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, Tick: m.Resume.Tick}})
 		return
 	}
 	s.sendBase(sess)
+}
+
+// mayResume reports whether a subscription continues this node's frames. A subscriber that is not ready lets nobody
+// resume, because the feed's frames may still follow older settings than those in Hello.
+func (s *Subscriber) mayResume(m *wire.Subscribe) bool {
+	r := m.Resume
+	if !s.ready || !m.Whole || r == nil {
+		return false
+	}
+	return r.Epoch == s.hello.Epoch && r.Incarnation == s.hello.Incarnation && r.Tick <= s.tick
 }
 
 // sendBase starts a session at the newest tick, as soon as its socket accepts bytes.

@@ -293,6 +293,38 @@ func TestSubscriberStartsAheadOfTheFeed(t *testing.T) {
 	}
 }
 
+// A client that was greeted with a smaller board has dropped some chunks. If it resumed, and the board grew again
+// before the feed had published the smaller one, nothing would tell the client of those chunks.
+func TestNoResumeWithSettingsAheadOfTheFeed(t *testing.T) {
+	for name, c := range map[string]struct{ newSubscriber, feedKnows bool }{
+		"at the new subscriber, before the feed knows the settings": {newSubscriber: true},
+		"at another subscriber, before the feed publishes them":     {feedKnows: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newSubscriberFixture(t)
+			f.frame(farChunk, 1, tile(1, 1))
+			smaller := coretest.Rules(f.rules, func(s *board.Settings) { s.Width = 10 })
+			if c.newSubscriber {
+				f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, smaller, PaceAboveViewers)
+			}
+			if c.feedKnows {
+				f.toFeed(SettingsChanged{smaller})
+			}
+			conn := f.open(1, "")
+			resume := &wire.Resume{Epoch: 77, Incarnation: 88}
+			f.toSubscriber(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true, Resume: resume}})
+
+			f.rules = smaller
+			f.change(func(s *board.Settings) { s.Width = 120 })
+			f.toSubscriber(SubscriberTick{})
+			b := coretest.One[*wire.Base](t, conn.take(t))
+			if b.Resumed || !slices.Equal(b.Chunks, []wire.ChunkAt{{Chunk: farChunk, Sequence: 1}}) {
+				t.Errorf("got %+v, want a fresh base with the far chunk", b)
+			}
+		})
+	}
+}
+
 // A subscriber that starts late gets the sequence of every chunk from the feed.
 func TestSubscriberStartsLate(t *testing.T) {
 	f := newSubscriberFixture(t)
