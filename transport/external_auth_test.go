@@ -10,6 +10,8 @@ import (
 	gojwt "github.com/golang-jwt/jwt/v5"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/problem"
@@ -123,6 +125,31 @@ func TestInvalidJWTs(t *testing.T) {
 	h.wantNothingReceived()
 	if strings.Contains(h.logs.String(), "eyJ") {
 		t.Error("a token is logged")
+	}
+}
+
+// A player whose cookie cannot be checked must be told to try again. Otherwise the page sends them away to sign in.
+func TestJWTCookieWhileTheStoreIsDown(t *testing.T) {
+	core := mem.NewData()
+	startNamed(t, core, auth.Open, nil).join("Ann") // once a name has a row, looking up a name reads the store
+	st := mem.NewShared(core)
+	useCookie := func(cfg *Config) {
+		useJWT(cfg)
+		cfg.JWTCookie = "provider_token"
+	}
+	h := startWith(t, useCookie, func(deps *Deps) { deps.Names = openRegistry(t, st, auth.JWT) })
+	cookie := "Cookie: provider_token=" + newJWT(t, "Zoë", time.Hour)
+
+	st.SetScript(func(mem.Call) mem.Outcome { return mem.Fail(store.ErrBusy) })
+	res := h.do("GET", "/api/v1/me", "", cookie)
+	wantProblem(t, "the store is down", res, 503, "store")
+	if len(res.Cookies()) > 0 {
+		t.Errorf("got the cookies %v, want none", res.Cookies())
+	}
+
+	st.SetScript(nil)
+	if me, status := h.me(cookie); status != 200 || me.User != "Zoë" {
+		t.Errorf("after the outage: %d %+v", status, me)
 	}
 }
 

@@ -70,8 +70,8 @@ func (i *Identifier) Identify(r *http.Request) (Identity, error) {
 		}
 		return i.byToken(r, token, ByBearer)
 	}
-	if who, ok := i.byJWTCookie(r); ok {
-		return who, nil
+	if who, err := i.byJWTCookie(r); err != nil || who.User != "" {
+		return who, err
 	}
 	if cookie, err := r.Cookie(i.signer.CookieName()); err == nil {
 		return i.byToken(r, cookie.Value, ByCookie)

@@ -35,16 +35,20 @@ func (i *Identifier) byJWT(r *http.Request, token string, by Source) (Identity, 
 
 // byJWTCookie reads the identity provider's own cookie. An invalid one counts as not signed in, because this board
 // cannot delete it, and the page must still work for people who only watch.
-func (i *Identifier) byJWTCookie(r *http.Request) (Identity, bool) {
+// A cookie that cannot be checked now is an error.
+func (i *Identifier) byJWTCookie(r *http.Request) (Identity, error) {
 	if i.jwtCookie == "" {
-		return Identity{}, false
+		return Identity{}, nil
 	}
 	cookie, err := r.Cookie(i.jwtCookie)
 	if err != nil {
-		return Identity{}, false
+		return Identity{}, nil
 	}
 	who, err := i.byJWT(r, cookie.Value, ByCookie)
-	return who, err == nil
+	if problem.Is(err, problem.Token) {
+		return Identity{}, nil
+	}
+	return who, err
 }
 
 // byBearerJWT returns who POST /api/v1/session signs in. That route exchanges the provider's token for a cookie,
