@@ -67,9 +67,12 @@ func (j *Journal[R]) commit(value []byte) (bool, error) {
 			maybeApplied = true
 		}
 		unreadable := errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrFormat)
+		applied := committed && j.version >= commit.Head.Version
 		switch {
 		case err == nil:
 			return committed, nil
+		case applied && unreadable: // a later record is unreadable, which the next poll reports
+			return true, nil
 		case answered && unreadable:
 			return false, err
 		case !maybeApplied:
