@@ -34,7 +34,8 @@ type counter struct {
 	bans       store.BanFollower
 	rebuilding bool // the tally began empty, and has no result yet
 	unfinished bool // the last round has failed or panicked, so the next one needs no request
-	saveFailed bool // the last save has failed, and the log has said so
+
+	saveFailedAt time.Time // zero unless the last save has failed. The log has then said so
 
 	// Only pause reads these fields.
 	frame        uint64    // the feed's frame number
@@ -88,14 +89,21 @@ func (c *counter) save(ctx context.Context) {
 	if !c.file.enabled() || !c.tally.saveDue() || c.store.Health(ctx).LowSpace {
 		return
 	}
+	if time.Since(c.saveFailedAt) < saveRetryAfter {
+		return
+	}
 	c.results.saving.Store(true)
 	defer c.results.saving.Store(false)
-	c.tally.unsaved = 0
 	err := c.file.save(ctx, c.tally)
-	if err != nil && ctx.Err() == nil && !c.saveFailed {
+	if err == nil {
+		c.tally.unsaved = 0
+		c.saveFailedAt = time.Time{}
+		return
+	}
+	if ctx.Err() == nil && c.saveFailedAt.IsZero() {
 		c.log.Warn("cannot save the rankings, so the next start will take longer to show them", "error", err)
 	}
-	c.saveFailed = err != nil
+	c.saveFailedAt = time.Now()
 }
 
 // forget frees all counts. The next round starts from the file.

@@ -460,6 +460,34 @@ func TestRankerDoesNotReadTheHistoryAgain(t *testing.T) {
 	})
 }
 
+// Nobody paints after an event. If a failed save were not retried, the next start would count the whole event again.
+func TestFailedSaveIsRetriedOnAnIdleBoard(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newContest(t)
+		c.Paint("ann", board.Point{}, 3)
+		dir := filepath.Join(t.TempDir(), "cache")
+		must(0, os.WriteFile(dir, nil, 0o600)) // a file in place of the folder makes saving fail
+		r, _ := c.startIn(dir)
+		must(0, c.compare(r, "ann"))
+		synctest.Wait() // for the saving
+		must(0, os.Remove(dir))
+		file := newTallyFile(dir, c.epoch)
+
+		c.wait()
+		must(0, c.compare(r, "ann"))
+		synctest.Wait()
+		if file.exists() {
+			t.Error("the next round has retried the save without a pause")
+		}
+
+		time.Sleep(2 * keepUpEvery)
+		synctest.Wait()
+		if !file.exists() {
+			t.Error("the save was not retried")
+		}
+	})
+}
+
 // A store that was set back keeps its epoch, and its journals may grow to the same lengths again.
 func TestSavedCountsOfAnotherHistoryAreNotUsed(t *testing.T) {
 	dir := t.TempDir()

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -27,6 +28,8 @@ const (
 	saveShare = 32
 	// A tally is also saved after unsavedMax placements, because a start has to read those again.
 	unsavedMax = 500_000
+	// saveRetryAfter is how long rounds skip saving after a failure, so that a broken disk does not slow each one.
+	saveRetryAfter = time.Minute
 	// syncBytes is how much is written between two syncs. One large sync would delay those of the store.
 	syncBytes = 4 << 20
 )
