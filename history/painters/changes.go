@@ -30,9 +30,10 @@ func Changes(
 		return nil, err
 	}
 	rule := history.NewRuleWithin(jobs, rect)
-	shown := map[board.Point]board.TileChange{} // the last change of each tile that has one
+	shown := map[board.Point]board.TileChange{} // the last change of each painted tile in the current block
 	var changes []board.TileChange
 	for _, block := range blocks {
+		clear(shown) // blocks share no tiles, so the map need not grow with the board
 		for commit, err := range store.ScanCommits(ctx, st, block, 1) {
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return nil, fmt.Errorf("history: list changes: %v: %w", store.Block(block), err)

@@ -1,6 +1,7 @@
 package painters
 
 import (
+	"runtime"
 	"slices"
 	"testing"
 
@@ -34,4 +35,39 @@ func TestChangesKnowWhatTheyCover(t *testing.T) {
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}
+}
+
+// A search of a large, painted board must not exhaust the node's memory, least of all if it finds nothing.
+func TestChangesKeepTheTilesOfOnlyOneBlock(t *testing.T) {
+	const bytesMax = 5 << 20 // the tiles of one block take about 1.5 MiB, and there are ten
+	st := mem.New()
+	f := storetest.NewWriter(t, st)
+	for x := range wholeBoard.Width {
+		for y := range 100 {
+			f.Add(board.Placement{User: "ann", Colour: 1, AtMs: 1}, board.Point{X: x, Y: y})
+		}
+	}
+
+	before := liveHeapBytes()
+	peak := before
+	st.SetScript(func(mem.Call) mem.Outcome {
+		peak = max(peak, liveHeapBytes())
+		return mem.Normal()
+	})
+	got, err := Changes(t.Context(), st, nil, wholeBoard, hourMs, 2*hourMs)
+	runtime.KeepAlive(f) // freeing it would hide some of the growth
+	if err != nil || len(got) != 0 {
+		t.Fatalf("got %d changes, %v; want none", len(got), err)
+	}
+	if used := peak - before; used > bytesMax {
+		t.Errorf("the search holds %d bytes, want at most %d", used, bytesMax)
+	}
+}
+
+// liveHeapBytes returns the size of all reachable objects.
+func liveHeapBytes() uint64 {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return stats.HeapAlloc
 }
