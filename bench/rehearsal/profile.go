@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"os"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/pprof/profile"
@@ -17,26 +19,91 @@ import (
 // profileLength is the length of each processor profile of the node. A kill loses the one that is running.
 const profileLength = 10 * time.Second
 
-// costs says which functions of the node do which work. A sample belongs to the first row that matches a function of its stack.
-// The patterns also fit release 0.4.0, so that two releases can be compared.
-var costs = []struct {
-	name      string
-	functions *regexp.Regexp
-}{
-	{"the film", regexp.MustCompile(`placed/archive\.|transfer\.exporter`)},
-	{"the slider", regexp.MustCompile(`pastboard\.|history/past\.|history\.\(\*(Past|timeline)\)|PastBoard|transport/past\.|[cC]ompressIfSmaller`)},
-	{"rankings", regexp.MustCompile(`history/ranking[./]|history\.\(\*(Ranker|tally)\)|Rankings|OwnRanks`)},
-	{"the moderator", regexp.MustCompile(`placed/moderation\.|transport/admin[./]|history/(jobplan\.\(\*Rollback\)|painters\.)|history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`)},
-	{"the event stream", regexp.MustCompile(`transport/stream\.|history(/stream)?\.(\(\*Follower\)|Stream)|history/stream\.Reader`)},
-	{"groups", regexp.MustCompile(`(transport|people)/groups\.`)},
-	{"cards", regexp.MustCompile(`\.[gG]etTile$`)},
-	{"newcomers' names and networks", regexp.MustCompile(`[pP]ostLogin|postAnonymous|people/networks\.`)},
-	{"viewers", regexp.MustCompile(`feedActor|Subscriber\)\.(onTick|addToBacklog|writeBacklog)`)},
-	{"placements", regexp.MustCompile(`placed/actors|transport/ws\.|postPlacement|serveWS|transport/placing\.|transport/auth\.`)},
-	{"HTTP itself", regexp.MustCompile(`^net/http\.`)},
-	{"the store's writes", regexp.MustCompile(`pebble|gocql`)},
-	{"the garbage collector", regexp.MustCompile(`^runtime\.(gcBgMarkWorker|bgsweep|bgscavenge)`)},
-	{"Go's scheduler, and the rest", regexp.MustCompile(``)},
+// cost is a kind of work. Its patterns are regular expressions for the names of the functions that do it.
+type cost struct {
+	name string
+	// current has one pattern for each package, type or function of this source tree. A test checks that each exists.
+	current []string
+	// others has the patterns for libraries, and for release 0.4.0, so that two releases can be compared.
+	others []string
+}
+
+// functions returns an expression that matches all functions of a cost.
+func (c cost) functions() *regexp.Regexp {
+	patterns := slices.Concat(c.current, c.others)
+	return regexp.MustCompile(strings.Join(patterns, "|"))
+}
+
+// costs says which functions of the node do which work.
+// A sample belongs to the first row that matches a function of its stack.
+var costs = []cost{
+	{
+		name:    "the film",
+		current: []string{`placed/archive\.`, `transfer\.exporter`},
+	},
+	{
+		name:    "the slider",
+		current: []string{`pastboard\.`, `history/past\.`, `transport/past\.`, `CompressIfSmaller`},
+		others:  []string{`history\.\(\*(Past|timeline)\)`, `PastBoard`, `compressIfSmaller`},
+	},
+	{
+		name:    "rankings",
+		current: []string{`history/ranking[./]`, `Rankings`, `OwnRanks`},
+		others:  []string{`history\.\(\*(Ranker|tally)\)`},
+	},
+	{
+		name: "the moderator",
+		current: []string{
+			`placed/moderation\.`, `transport/admin[./]`, `history/jobplan\.\(\*Rollback\)`, `history/painters\.`,
+		},
+		others: []string{`history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`},
+	},
+	{
+		name:    "the event stream",
+		current: []string{`transport/stream\.`, `history/stream\.\(\*Follower\)`, `history/stream\.Reader`},
+		others:  []string{`history\.(\(\*Follower\)|Stream)`},
+	},
+	{
+		name:    "groups",
+		current: []string{`transport/groups\.`, `people/groups\.`},
+	},
+	{
+		name:    "cards",
+		current: []string{`\.GetTile$`},
+		others:  []string{`\.getTile$`},
+	},
+	{
+		name:    "newcomers' names and networks",
+		current: []string{`PostLogin`, `postAnonymous`, `people/networks\.`},
+		others:  []string{`postLogin`},
+	},
+	{
+		name: "viewers",
+		current: []string{
+			`feedActor`, `Subscriber\)\.onTick`, `Subscriber\)\.addToBacklog`, `Subscriber\)\.writeBacklog`,
+		},
+	},
+	{
+		name:    "placements",
+		current: []string{`placed/actors`, `transport/ws\.`, `transport/placing\.`, `transport/auth\.`},
+		others:  []string{`postPlacement`, `serveWS`},
+	},
+	{
+		name:   "HTTP itself",
+		others: []string{`^net/http\.`},
+	},
+	{
+		name:   "the store's writes",
+		others: []string{`pebble`, `gocql`},
+	},
+	{
+		name:   "the garbage collector",
+		others: []string{`^runtime\.(gcBgMarkWorker|bgsweep|bgscavenge)`},
+	},
+	{
+		name:   "Go's scheduler, and the rest",
+		others: []string{``},
+	},
 }
 
 // profileNode collects the node's processor profiles until the rehearsal's end. It skips those that fail, as during the restart.
@@ -108,9 +175,13 @@ func (r *run) addCosts(report *measure.Report, cores float64) {
 
 // sharesOf returns the share of a profile's samples for each row of costs.
 func sharesOf(p *profile.Profile) []float64 {
+	var functions []*regexp.Regexp
+	for _, c := range costs {
+		functions = append(functions, c.functions())
+	}
 	rowOf := map[*profile.Function]int{}
 	for _, function := range p.Function {
-		for !costs[rowOf[function]].functions.MatchString(function.Name) { // the last row matches all
+		for !functions[rowOf[function]].MatchString(function.Name) { // the last row matches all
 			rowOf[function]++
 		}
 	}

@@ -1,7 +1,16 @@
 package rehearsal
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
 	"maps"
+	"os"
+	"path"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,4 +51,61 @@ func TestProcessorTimeCountsForItsCause(t *testing.T) {
 	if !maps.Equal(got, want) {
 		t.Errorf("got the samples %v, want %v", got, want)
 	}
+}
+
+// If a function is renamed and its pattern is not, its samples move to another row, and operators blame that feature.
+func TestCostsNameFunctionsThatExist(t *testing.T) {
+	names := nodeFunctions(t)
+	for _, c := range costs {
+		for _, pattern := range c.current {
+			if !slices.ContainsFunc(names, regexp.MustCompile(pattern).MatchString) {
+				t.Errorf("%s: no function matches %s. Update the pattern in profile.go", c.name, pattern)
+			}
+		}
+	}
+}
+
+// nodeFunctions returns the names of the functions in the node's source files, as a profile spells them.
+func nodeFunctions(t *testing.T) []string {
+	root := os.DirFS("../..")
+	skipped := []string{"bench", "client", "examples", "system_test", "testdata", "testkit", "node_modules", ".git"}
+	var names []string
+	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if entry.IsDir() && slices.Contains(skipped, entry.Name()) {
+			return fs.SkipDir
+		}
+		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			return nil
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), "../../"+name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		for _, declaration := range file.Decls {
+			if function, ok := declaration.(*ast.FuncDecl); ok {
+				names = append(names, profileName(path.Dir(name), function))
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
+}
+
+// profileName returns the name that a profile has for a function in a folder of this module.
+func profileName(folder string, function *ast.FuncDecl) string {
+	prefix := "github.com/placed-board/placed/" + folder + "."
+	if function.Recv == nil {
+		return prefix + function.Name.Name
+	}
+	receiver := types.ExprString(function.Recv.List[0].Type)
+	if strings.HasPrefix(receiver, "*") {
+		receiver = "(" + receiver + ")"
+	}
+	return prefix + receiver + "." + function.Name.Name
 }
