@@ -85,7 +85,8 @@ func CheckSessionKey(ctx context.Context, st store.Store, key []byte, madeMs int
 				return "", err
 			}
 		}
-		if err = h.write(ctx, st); !h.Wrong {
+		err = h.write(ctx, st)
+		if !h.Wrong {
 			return "", err
 		}
 	case h.ID == forget || h.Wrong && !h.Rejects(key):

@@ -90,7 +90,8 @@ func (c *Cluster) sleep(d time.Duration) bool {
 func (c *Cluster) setGone(m Member, gone bool) bool {
 	c.mu.Lock()
 	other, known := c.others[m.Address]
-	if known = known && other.Incarnation == m.Incarnation; known {
+	known = known && other.Incarnation == m.Incarnation
+	if known {
 		other.gone = gone
 		c.others[m.Address] = other
 	}

@@ -138,7 +138,8 @@ func banEntries(bans, current []board.Ban, nowMs int64) []LogEntry {
 		if ban.UntilMs == 0 {
 			e.What = "unban"
 		}
-		if e.InForce = ban.SameTerms(inForce[ban.User]); e.InForce {
+		e.InForce = ban.SameTerms(inForce[ban.User])
+		if e.InForce {
 			delete(inForce, ban.User)
 		}
 		entries[i] = e

@@ -186,7 +186,8 @@ func decodeHello(r *reader) *Hello {
 	}
 	m.Epoch, m.Incarnation, m.Tick = r.u64(), r.u64(), r.uvarint()
 	m.ServerTimeMs, m.HeartbeatMs = r.ms(), r.ms()
-	if m.Known = r.flags(helloKnown) != 0; m.Known {
+	m.Known = r.flags(helloKnown) != 0
+	if m.Known {
 		m.Turn, m.WaitMs = r.uvarint(), r.ms()
 	}
 	m.User = board.UserID(decodeString(r, board.UserBytesMax))

@@ -109,7 +109,8 @@ func (r *run) place(ctx context.Context, p placer, n int, due time.Time) {
 		outcome, err := p.place(ctx, request)
 		refused := err == nil && outcome.Verdict == board.VerdictRefused
 		result.sequence, result.waited, result.refusal = outcome.Sequence, time.Since(due), board.CodeOK
-		if allRefused = allRefused && refused; allRefused {
+		allRefused = allRefused && refused
+		if allRefused {
 			result.refusal = outcome.Code
 		}
 		if refused && outcome.Code == board.CodeBusy {

@@ -116,7 +116,8 @@ func (s *Server) rowsPage(ctx context.Context, q *request) (page reply, _ error)
 		if err != nil {
 			return page, err
 		}
-		if page.More = size >= rowsPageBytes; page.More {
+		page.More = size >= rowsPageBytes
+		if page.More {
 			break
 		}
 		page.Rows = append(page.Rows, row)
@@ -131,7 +132,8 @@ func (s *Server) journalPage(ctx context.Context, q *request) (page reply, _ err
 		if err != nil {
 			return page, err
 		}
-		if page.More = size >= journalPageBytes || len(page.Entries) >= q.Entries; page.More {
+		page.More = size >= journalPageBytes || len(page.Entries) >= q.Entries
+		if page.More {
 			break
 		}
 		page.Entries = append(page.Entries, entry)

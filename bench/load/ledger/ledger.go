@@ -76,7 +76,8 @@ func (a *Account) Answered(o board.PlaceOutcome, now time.Duration) (first bool)
 	valid := true
 	switch o.Verdict {
 	case board.VerdictAccepted:
-		if first = !p.Accepted(); first {
+		first = !p.Accepted()
+		if first {
 			p.Turn, p.Sequence, p.AcceptedAt = cmp.Or(p.Turn, o.Turn), o.Sequence, now
 		}
 		sameTile := o.At == p.At && o.Chunk == p.At.Chunk() && o.Colour == p.Colour

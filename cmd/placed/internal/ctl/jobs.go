@@ -29,7 +29,8 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 		if i < 0 {
 			return job, fmt.Errorf("job %s is not listed any more", job.ID)
 		}
-		if job = jobs[i]; !job.Done {
+		job = jobs[i]
+		if !job.Done {
 			select {
 			case <-ticker.C:
 			case <-ctx.Done():
