@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/load"
+	"github.com/placed-board/placed/bench/load/ledger"
 )
 
 // edgeScenarios run an owner and two edges as if on separate machines: each has its own network namespace, and all use the cluster's keys.
@@ -108,7 +109,7 @@ func edgesWithoutOwner(tr *trial) {
 	tr.finish()
 }
 
-// healEdges heals the network, and waits until both edges are connected and all users have placed again.
+// healEdges heals the network, and waits until all users have placed again, and both edges are connected and have caught up.
 func (tr *trial) healEdges(w *network, o *owner) {
 	tr.t.Helper()
 	w.cut()
@@ -118,5 +119,36 @@ func (tr *trial) healEdges(w *network, o *owner) {
 	for _, edge := range tr.cluster.nodes[1:] {
 		eventually(tr.t, waitTimeout, "the edge to reach its owner", func() bool { return edge.metrics()["placed_edge_connected"] == 1 })
 	}
-	tr.note("The edges recovered %v after the network did.", time.Since(healed).Round(time.Millisecond))
+	recovered := time.Now()
+	tr.awaitEdgeBoards(o)
+	tr.note("The edges recovered %v after the network did. Their boards were current %v later.",
+		recovered.Sub(healed).Round(time.Millisecond), time.Since(recovered).Round(time.Millisecond))
+}
+
+// awaitEdgeBoards waits until the edges show all that the owner shows now. An edge learns of missed placements from the
+// owner's next status. If the next fault began earlier, the edge would stay further behind than earliestValid allows.
+func (tr *trial) awaitEdgeBoards(o *owner) {
+	tr.t.Helper()
+	want := tr.chunksAt(o.node)
+	for _, edge := range tr.cluster.nodes[1:] {
+		eventually(tr.t, readLag, "the edge's board to catch up", func() bool {
+			got := tr.chunksAt(edge)
+			for id, chunk := range want {
+				if got[id] == nil || got[id].Sequence < chunk.Sequence {
+					return false
+				}
+			}
+			return true
+		})
+	}
+}
+
+// chunksAt returns the board that a node serves.
+func (tr *trial) chunksAt(n *node) ledger.Board {
+	tr.t.Helper()
+	body, err := n.api().Board(tr.t.Context())
+	if err != nil {
+		tr.t.Fatal(err)
+	}
+	return chunksOf(tr.t, body)
 }
