@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/load"
-	"github.com/placed-board/placed/bench/load/ledger"
 )
 
 // edgeScenarios run an owner and two edges as if on separate machines: each has its own network namespace, and all use the cluster's keys.
@@ -129,10 +128,10 @@ func (tr *trial) healEdges(w *network, o *owner) {
 // owner's next status. If the next fault began earlier, the edge would stay further behind than earliestValid allows.
 func (tr *trial) awaitEdgeBoards(o *owner) {
 	tr.t.Helper()
-	want := tr.chunksAt(o.node)
+	want := chunksOf(tr.t, o.board())
 	for _, edge := range tr.cluster.nodes[1:] {
 		eventually(tr.t, readLag, "the edge's board to catch up", func() bool {
-			got := tr.chunksAt(edge)
+			got := chunksOf(tr.t, edge.board())
 			for id, chunk := range want {
 				if got[id] == nil || got[id].Sequence < chunk.Sequence {
 					return false
@@ -141,14 +140,4 @@ func (tr *trial) awaitEdgeBoards(o *owner) {
 			return true
 		})
 	}
-}
-
-// chunksAt returns the board that a node serves.
-func (tr *trial) chunksAt(n *node) ledger.Board {
-	tr.t.Helper()
-	body, err := n.api().Board(tr.t.Context())
-	if err != nil {
-		tr.t.Fatal(err)
-	}
-	return chunksOf(tr.t, body)
 }
