@@ -12,10 +12,10 @@ import (
 // unreadableRecord is a record that the journals of these tests cannot apply.
 const unreadableRecord = "unreadable"
 
-// followedStore lets another node append an unreadable record after each commit.
-type followedStore struct{ *mem.Store }
+// contendedStore lets another node append an unreadable record after each commit.
+type contendedStore struct{ *mem.Store }
 
-func (s followedStore) Commit(ctx context.Context, commit *store.Commit) (store.Result, error) {
+func (s contendedStore) Commit(ctx context.Context, commit *store.Commit) (store.Result, error) {
 	result, err := s.Store.Commit(ctx, commit)
 	s.Data().Commit(&store.Commit{
 		Partition: commit.Partition,
@@ -25,11 +25,11 @@ func (s followedStore) Commit(ctx context.Context, commit *store.Commit) (store.
 	return result, err
 }
 
-// startFollowed starts a journal on a followedStore. Applying an unreadable record fails with readErr.
-func startFollowed(t *testing.T, readErr error) *Journal[string] {
+// startContended starts a journal on a contendedStore. Applying an unreadable record fails with readErr.
+func startContended(t *testing.T, readErr error) *Journal[string] {
 	j := New(Config[string]{
 		Name:        "test",
-		Store:       followedStore{mem.NewShared(mem.NewData())},
+		Store:       contendedStore{mem.NewShared(mem.NewData())},
 		Partition:   store.People(),
 		OrdinaryMax: 1,
 		Encode:      func(record *string) ([]byte, error) { return []byte(*record), nil },
@@ -48,7 +48,7 @@ func startFollowed(t *testing.T, readErr error) *Journal[string] {
 // A host who is told that a stored change has failed makes it again, or never gets the links that it created.
 func TestCommitSucceedsBeforeAnUnreadableRecord(t *testing.T) {
 	for _, readErr := range []error{store.ErrCorrupt, store.ErrFormat} {
-		j := startFollowed(t, readErr)
+		j := startContended(t, readErr)
 		err := j.Submit(t.Context(), Ordinary, func() (*string, error) { return new("first"), nil })
 		if err != nil {
 			t.Errorf("the stored record: got %v, want no error", err)
@@ -65,7 +65,7 @@ func TestCommitSucceedsBeforeAnUnreadableRecord(t *testing.T) {
 
 // Callers read the state after Submit, so a record that was not applied must not count as a success.
 func TestCommitFailsIfItsOwnRecordIsUnreadable(t *testing.T) {
-	j := startFollowed(t, store.ErrCorrupt)
+	j := startContended(t, store.ErrCorrupt)
 	err := j.Submit(t.Context(), Ordinary, func() (*string, error) { return new(unreadableRecord), nil })
 	if !errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("got %v, want ErrCorrupt", err)
