@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -25,6 +24,7 @@ import (
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -47,6 +47,7 @@ type contest struct {
 	failAt                   atomic.Uint64 // the value of reads at which a read fails
 	readTime                 atomic.Int64  // of each commit
 	midRound                 chan func()   // runs after a Ranker has read the jobs, and before it reads the blocks
+	log                      testlog.Buffer
 }
 
 // newContest must be called in a synctest bubble.
@@ -71,7 +72,7 @@ func (c *contest) start(ctx context.Context) *Ranker {
 
 // startIn starts a Ranker with a cache folder.
 func (c *contest) startIn(dir string) (r *Ranker, stop func()) {
-	log := slog.New(slog.DiscardHandler)
+	log := c.log.Logger()
 	r = NewRanker(Config{Store: c, Feed: c, Groups: c, Epoch: c.epoch, CacheDir: dir, Log: log})
 	stop = worker.NewGroup(log, nil).Start(r.Worker())
 	c.T.Cleanup(stop)
@@ -486,6 +487,26 @@ func TestFailedSaveIsRetriedOnAnIdleBoard(t *testing.T) {
 			t.Error("the save was not retried")
 		}
 	})
+}
+
+func TestOnlyAFailedSaveWarnsAndOnlyOnce(t *testing.T) {
+	for _, want := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newContest(t)
+			c.Paint("ann", board.Point{}, 3)
+			dir := filepath.Join(t.TempDir(), "cache")
+			if want > 0 {
+				must(0, os.WriteFile(dir, nil, 0o600)) // a file in place of the folder makes saving fail
+			}
+			r, _ := c.startIn(dir)
+			must(0, c.compare(r, "ann"))
+			time.Sleep(3 * keepUpEvery) // for several retries
+			synctest.Wait()
+			if got := c.log.Count("cannot save the rankings"); got != want {
+				t.Errorf("got %d warnings, want %d", got, want)
+			}
+		})
+	}
 }
 
 // A store that was set back keeps its epoch, and its journals may grow to the same lengths again.
