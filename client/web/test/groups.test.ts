@@ -9,7 +9,7 @@ import { decodePicture, encodePicture } from "../src/features/groups/picture.ts"
 import { GroupTracker, RETRY_MS, type KnownGroup } from "../src/features/groups/tracker.ts";
 import { NO_COLOUR, Template, type TemplateBoard } from "../src/features/templates/template.ts";
 import type { Group, Template as TemplateRecord } from "../src/protocol/api.gen.ts";
-import { flushPromises, seeded, TestClock } from "./support.ts";
+import { flushPromises, seeded, TestClock, testWithClockFaults } from "./support.ts";
 
 const PALETTE = [0xffffff, 0xe50000, 0x0000ea].map((rgb) => ({ name: "", rgb, closed: false }));
 const PALETTE_BYTES = [255, 255, 255, 229, 0, 0, 0, 0, 234];
@@ -87,6 +87,17 @@ test("a failed request is repeated, also if a cache is behind or a picture was r
     await flushPromises();
     assert.deepEqual(versions(), [3]);
   }
+});
+
+testWithClockFaults("a group arrives after several failed requests", async (faults) => {
+  const { node, clock, announce, versions } = tracked();
+  clock.faults = faults;
+  node.group = new Error("offline");
+  await announce("owls", 1);
+  await clock.advancePast(RETRY_MS);
+  node.group = group(1, {});
+  await clock.advancePast(2 * RETRY_MS);
+  assert.deepEqual(versions(), [1]);
 });
 
 test("followers hear that their group was removed, but not after leaving it on another device", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Overview, OVERVIEW_EVERY_MS } from "../src/page/board/overview.ts";
-import { flushPromises, TestClock } from "./support.ts";
+import { flushPromises, TestClock, testWithClockFaults } from "./support.ts";
 
 test("the overview retries after a failure, refreshes only while visible, and drops late images", async () => {
   const clock = new TestClock();
@@ -35,4 +35,19 @@ test("the overview retries after a failure, refreshes only while visible, and dr
   assert.deepEqual(shown.slice(2), [null, "closed"]);
   clock.advance(10 * OVERVIEW_EVERY_MS);
   assert.equal(state.fetches, 4);
+});
+
+testWithClockFaults("the overview keeps refreshing", async (faults) => {
+  const clock = new TestClock(faults);
+  let shown = 0;
+  const overview = new Overview({
+    fetch: async () => ({}) as ImageBitmap,
+    after: (ms, fn) => clock.after(ms, fn),
+    wanted: () => true,
+    show: () => shown++,
+  });
+  overview.setEnabled(true);
+  await flushPromises();
+  for (let i = 0; i < 3; i++) await clock.advancePast(OVERVIEW_EVERY_MS);
+  assert.equal(shown, 4);
 });

@@ -163,7 +163,7 @@ export class PollFixture {
   }
 
   #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.clock.after(ms, resolve));
+    return new Promise((resolve) => this.clock.afterExactly(ms, resolve));
   }
 
   async #request<T>(kind: string, answer: () => T | Promise<T>): Promise<T> {
@@ -236,7 +236,7 @@ export class PollFixture {
   #openSocket(events: ConnectionEvents): Connection {
     this.requests.push("socket");
     const { sockets, model } = this;
-    const cancel = this.clock.after(STEP_MS, () => {
+    const cancel = this.clock.afterExactly(STEP_MS, () => {
       if (sockets === "hang") return;
       if (sockets !== "work") return events.closed(sockets === "full" ? 1013 : 1006);
       this.#socket = events;
@@ -246,7 +246,7 @@ export class PollFixture {
       });
     });
     return {
-      send: (m) => this.clock.after(STEP_MS, () => {
+      send: (m) => this.clock.afterExactly(STEP_MS, () => {
         if (this.#socket !== events) return;
         if (m.type === "subscribe") events.message({ type: "base", tick: 0, resumed: false, chunks: model.base() });
         if (m.type === "repair") events.message(model.repair(m.chunks));

@@ -3,7 +3,10 @@
 export interface Clock {
   /** Monotonic time in milliseconds. */
   now(): number;
-  /** Calls fn once after ms. Returns a function that cancels the timer. */
+  /**
+   * Calls fn once after ms, or soon if ms is negative. Returns a function that cancels the timer.
+   * Measured by `now`, the call may come slightly early or minutes late.
+   */
   after(ms: number, fn: () => void): () => void;
 }
 
