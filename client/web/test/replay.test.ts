@@ -6,7 +6,7 @@ import { Snapshot } from "../src/engine/snapshot.ts";
 import { FRESH_MS, PLAY_MS, Replay, RETRY_MS, SEEK_PAUSE_MS, type Failure } from "../src/features/history/replay.ts";
 import { stopsOf, stopsSince } from "../src/features/history/stops.ts";
 import type { BoardBody } from "../src/protocol/wire.ts";
-import { flushPromises, TestClock } from "./support.ts";
+import { flushPromises, TestClock, testWithClockFaults } from "./support.ts";
 
 const HOUR = 3_600_000;
 const BEGIN = Date.UTC(2017, 2, 31, 12, 0, 5);
@@ -188,4 +188,36 @@ test("what was rolled back leaves the screen and the cache", async () => {
   await requests[4]!.answer();
   assert.deepEqual(requests.map((r) => r.atMs), [stops.at(-1), stops[3], stops[3], stops.at(-1), stops.at(-1)]);
   assert.deepEqual(shown, [stops.at(-1), stops[3], stops[3], stops.at(-1)]);
+});
+
+testWithClockFaults("the board on screen is fetched again and again, so a removed drawing goes", async (faults) => {
+  const { clock, requests } = setUp();
+  clock.faults = faults;
+  for (let i = 0; i < 3; i++) {
+    await requests[i]!.answer();
+    await clock.advancePast(FRESH_MS);
+    assert.equal(requests.length, i + 2);
+  }
+});
+
+testWithClockFaults("a stale board that the node no longer has is requested only once", async (faults) => {
+  const { clock, requests } = setUp();
+  clock.faults = faults;
+  await requests[0]!.answer();
+  await clock.advancePast(FRESH_MS);
+  await requests[1]!.fail({ kind: "missing" });
+  await clock.advancePast(10 * FRESH_MS);
+  assert.equal(requests.length, 2);
+});
+
+testWithClockFaults("playback reaches the last stop despite a failed request", async (faults) => {
+  const { clock, requests, shown, replay } = setUp();
+  clock.faults = faults;
+  replay.begin(times(0, 1, 2), true);
+  await requests.at(-1)!.fail({ kind: "away" });
+  for (const ms of [RETRY_MS, PLAY_MS, PLAY_MS]) {
+    await clock.advancePast(ms);
+    await requests.at(-1)!.answer();
+  }
+  assert.deepEqual([shown, replay.playing], [times(0, 1, 2), false]);
 });

@@ -191,7 +191,7 @@ export class Replay {
       this.#events.show(fetched.body);
     }
     if (this.#stops[this.#at] !== time) this.#load(); // the stop changed during the request
-    else this.#scheduleNext();
+    else this.#scheduleNext(fetched.staleAtMs);
     this.#events.changed();
   }
 
@@ -204,12 +204,14 @@ export class Replay {
     this.#events.changed();
   }
 
-  /** Schedules the next stop while playing. Otherwise it schedules a fresh copy of the board on screen. */
-  #scheduleNext(): void {
+  /**
+   * Schedules the next stop while playing. Otherwise it schedules a fresh copy of the board on screen for staleAtMs,
+   * which may have passed. A missing board has no such time.
+   */
+  #scheduleNext(staleAtMs?: number): void {
     const last = this.#stops.length - 1;
     if (this.#at >= last) this.#playing = false;
     if (!this.#playing) {
-      const staleAtMs = this.#cached(this.#stops[this.#at]!)?.staleAtMs;
       if (staleAtMs !== undefined) this.#schedule(staleAtMs - this.#deps.clock.now(), () => this.#load());
       return;
     }
