@@ -42,9 +42,10 @@ export class Countdowns {
 
   show(): void {
     if (this.#session.bannedUntilMs !== this.#ban.untilMs) void this.#loadBan(this.#session.bannedUntilMs);
-    this.#showBanners();
-    this.#showTimer();
-    this.#schedule();
+    const nowMs = this.#nowMs; // read once, or the ticks could stop while a countdown is still on screen
+    this.#showBanners(nowMs);
+    this.#showTimer(nowMs);
+    this.#schedule(nowMs);
   }
 
   /** The node's time, because the browser's clock may be wrong. */
@@ -56,26 +57,26 @@ export class Countdowns {
     const ban = (this.#ban = { untilMs, reason: "" });
     if (untilMs <= this.#nowMs) return;
     ban.reason = await fetchBanReason().catch(() => "");
-    this.#showBanners();
+    this.#showBanners(this.#nowMs);
   }
 
-  #showBanners(): void {
+  #showBanners(nowMs: number): void {
     const { settings } = this.#session;
     if (settings === null) return;
-    const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(), this.#nowMs);
+    const { text, left } = bannerWords(settings, this.#ban, this.#plannedInMs(nowMs), nowMs);
     const closing = left !== "" && !settings.frozen; // a banner says only why the player cannot place
     this.#ui.setBanners(settings.announcement, closing ? "" : text, left);
-    this.#ui.setClosing(closing ? this.#plannedInMs() : 0, text);
+    this.#ui.setClosing(closing ? this.#plannedInMs(nowMs) : 0, text);
   }
 
   /** The time until the board opens or closes, by the node's clock; 0 if nothing is planned. */
-  #plannedInMs(): number {
+  #plannedInMs(nowMs: number): number {
     const { settings } = this.#session;
     const atMs = settings === null ? 0 : settings.opensMs || settings.closesMs;
-    return atMs === 0 ? 0 : Math.max(0, atMs - this.#nowMs);
+    return atMs === 0 ? 0 : Math.max(0, atMs - nowMs);
   }
 
-  #showTimer(): void {
+  #showTimer(nowMs: number): void {
     const { armed, queue, turns, undoLeftMs, cooldown, settings, pending, state, user, bannedUntilMs } = this.#session;
     const unsettled = unsettledOf(pending);
     const leftMs = cooldown.leftMs();
@@ -84,7 +85,7 @@ export class Countdowns {
       connected: knowsPlayerState(state, user, cooldown.known),
       frozen: settings?.frozen === true || settings?.loading === true,
       paused: settings?.paused === true,
-      opensInMs: this.#plannedInMs(),
+      opensInMs: this.#plannedInMs(nowMs),
       bannedUntilMs,
       pending: unsettled === null ? null : unsettled.state === "charged" ? "charged" : "sent",
       armed: armed !== null,
@@ -93,18 +94,18 @@ export class Countdowns {
       hasTurn: leftMs === 0,
       nextTurnMs: turns?.next_ms ?? 0,
     };
-    const timer = timerWords(player, this.#nowMs);
+    const timer = timerWords(player, nowMs);
     const totalMs = Math.max(settings?.cooldownMs ?? 0, leftMs, 1);
     this.#ui.setTimer(timer, timer.state === "waiting" ? leftMs / totalMs : 0, armed !== null);
     this.#events.timer(timer);
-    if (armed === null && mayPlace(player, this.#nowMs)) {
+    if (armed === null && mayPlace(player, nowMs)) {
       const words = timerAnnouncement(this.#leftMs, leftMs);
       if (words !== "") this.#ui.say(words);
       if (turns === null && this.#leftMs > 0 && leftMs === 0) this.#events.ready(t("bell.body"));
       if (this.#collecting && turns?.count === settings?.savedTurns) this.#events.ready(t("bell.full"));
     }
     this.#collecting = turns !== null && turns.next_ms > 0;
-    this.#showCount(leftMs === 0 && armed === null && mayPlace(player, this.#nowMs) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
+    this.#showCount(leftMs === 0 && armed === null && mayPlace(player, nowMs) ? (turns?.count ?? 0) : 0, settings?.savedTurns ?? 1);
     this.#leftMs = armed === null ? leftMs : 0; // a waiting tile uses up the turn: there is nothing to announce
   }
 
@@ -116,8 +117,8 @@ export class Countdowns {
     this.#count.title = this.#count.ariaLabel = t("timer.turns", { count, limit });
   }
 
-  #schedule(): void {
-    const running = [this.#plannedInMs(), this.#ban.untilMs - this.#nowMs].filter((ms) => ms > 0);
+  #schedule(nowMs: number): void {
+    const running = [this.#plannedInMs(nowMs), this.#ban.untilMs - nowMs].filter((ms) => ms > 0);
     const { armed, state } = this.#session;
     const seconds = this.#leftMs > 0 || this.#collecting || armed !== null || state.kind === "waiting" || running.some((ms) => ms <= SECONDS_MS_MAX);
     const everyMs = seconds ? TICK_MS : running.length > 0 ? SLOW_TICK_MS : 0;
