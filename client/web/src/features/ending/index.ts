@@ -72,10 +72,11 @@ export class Ending {
     const viewMayMove = this.#stream || this.#finale === null; // the copy of a larger board changes with the view
     if (this.#hash !== null && hash !== this.#hash && (whole || !viewMayMove)) this.refresh();
     this.#hash = hash;
-    const due = this.#pace.isDue(performance.now());
-    const recounts = this.#finale !== null && this.#pace.isRecountDue(performance.now());
+    const nowMs = performance.now(); // read once, or `asked` could clear a request that was not due before
+    const due = this.#pace.isDue(nowMs);
+    const recounts = this.#finale !== null && this.#pace.isRecountDue(nowMs);
     if (!due && !recounts) return;
-    this.#pace.asked(performance.now());
+    this.#pace.asked(nowMs);
     if (due) this.#sources.forgetSpan();
     this.#asking = true;
     const outcome = await findOutcome(this.#sources, whole && painted === 0).catch(() => undefined);
