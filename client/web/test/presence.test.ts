@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PARK_AFTER_MS, Presence, SLEEP_CHECK_MS } from "../src/page/base/presence.ts";
-import { TestClock } from "./support.ts";
+import { TestClock, testWithClockFaults } from "./support.ts";
 
 /** Returns a Presence that records its calls. Its wall clock is state.aheadMs ahead of the test clock. */
 function setUp() {
@@ -83,4 +83,24 @@ test("offline and online events cause an immediate reconnect", () => {
   presence.offline();
   presence.online();
   assert.deepEqual(calls, ["reconnect", "retry"]);
+});
+
+testWithClockFaults("a tab that is shown again reports only real sleep, so a healthy connection stays", async (faults) => {
+  for (const [sleptMs, want] of [[0, "wake"], [600_000, "wake after 600 s"]] as const) {
+    const { clock, calls, state, presence } = setUp();
+    clock.faults = faults;
+    presence.hidden();
+    clock.advance(52_000);
+    state.aheadMs += sleptMs;
+    presence.visible();
+    assert.deepEqual(calls, [want]);
+  }
+});
+
+testWithClockFaults("a hidden tab parks", async (faults) => {
+  const { clock, calls, presence } = setUp();
+  clock.faults = faults;
+  presence.hidden();
+  await clock.advancePast(PARK_AFTER_MS);
+  assert.deepEqual(calls, ["park"]);
 });

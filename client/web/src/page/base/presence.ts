@@ -28,7 +28,8 @@ export class Presence {
   #hidden = false;
   #suspended = false; // suspended by the browser
   #cancelPark: () => void = () => {};
-  #wallMs: number;
+  #wallMs: number; // both clocks, when they were last compared
+  #monotonicMs: number;
 
   /** wall returns the wall-clock time in milliseconds, which may jump. */
   constructor(clock: Clock, wall: () => number, session: Parkable) {
@@ -36,13 +37,13 @@ export class Presence {
     this.#wall = wall;
     this.#session = session;
     this.#wallMs = wall();
+    this.#monotonicMs = clock.now();
     this.#watchForSleep();
   }
 
   #watchForSleep(): void {
     this.#clock.after(SLEEP_CHECK_MS, () => {
       const slept = this.#slept();
-      // Browsers throttle the timers of hidden tabs, which would look like sleep.
       if (slept > 0 && !this.#hidden && !this.#suspended) this.#session.wake(slept);
       this.#watchForSleep();
     });
@@ -50,9 +51,13 @@ export class Presence {
 
   /** Estimates how long the machine has slept since the last call. */
   #slept(): number {
-    const now = this.#wall();
-    const ms = now - this.#wallMs - SLEEP_CHECK_MS;
-    this.#wallMs = now;
+    const wallMs = this.#wall();
+    const monotonicMs = this.#clock.now();
+    // Browsers throttle the timers of hidden tabs, so there a late check is no sign of sleep.
+    const awakeMs = this.#hidden ? monotonicMs - this.#monotonicMs : SLEEP_CHECK_MS;
+    const ms = wallMs - this.#wallMs - awakeMs;
+    this.#wallMs = wallMs;
+    this.#monotonicMs = monotonicMs;
     return ms > SLEPT_MS_MIN ? ms : 0;
   }
 
@@ -67,9 +72,9 @@ export class Presence {
   }
 
   visible(): void {
-    this.#hidden = false;
     this.#cancelPark();
     if (!this.#suspended) this.#session.wake(this.#slept());
+    this.#hidden = false; // last, because #slept measures the time in which the tab was hidden
   }
 
   /** The browser suspends the page (pagehide, freeze). */
