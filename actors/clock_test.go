@@ -77,7 +77,6 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		<-time.After(70 * time.Second)
 		wantWrongClock(b, false)
 		wantSameBoard(t, a, b, c)
-		stopAll(a, b, c)
 	})
 }
 
@@ -92,6 +91,5 @@ func TestTwoNodesWarnOfDifferentClocks(t *testing.T) {
 		if n := strings.Count(log.String(), "the clocks of the two nodes differ"); n != 1 || !a.node.Readiness().Ready || !b.node.Readiness().Ready {
 			t.Errorf("got %d warnings, want 1 and two ready nodes:\n%s", n, log.String())
 		}
-		stopAll(a, b)
 	})
 }

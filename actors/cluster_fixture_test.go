@@ -82,14 +82,6 @@ func (n *testNet) remove(m *member) {
 	n.announceView()
 }
 
-// stopAll stops nodes, and lets their timers expire before the synctest bubble ends.
-func stopAll(members ...*member) {
-	for _, m := range members {
-		m.node.Stop(context.Background())
-	}
-	<-time.After(10 * time.Second)
-}
-
 // announceView tells every node of the new view.
 func (n *testNet) announceView() {
 	n.mu.Lock()
@@ -165,6 +157,30 @@ func (m *member) kill() {
 	m.node.Stop(ctx)
 	<-time.After(1300 * time.Millisecond)
 	m.net.remove(m)
+}
+
+// pause imitates a frozen process while meanwhile runs. The node exchanges no messages, and its calls to the store
+// wait. The other nodes take it for dead, but its own view never changes.
+func (m *member) pause(meanwhile func()) {
+	setDead := func(dead bool) {
+		var members []*member
+		m.net.locked(func() { m.dead, members = dead, slices.Clone(m.net.members) })
+		for _, other := range members {
+			if other != m {
+				other.node.ViewChanged()
+			}
+		}
+	}
+	resumed := make(chan struct{})
+	defer close(resumed)
+	m.node.node.Store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome {
+		<-resumed
+		return mem.Normal()
+	})
+	setDead(true)
+	meanwhile()
+	setDead(false)
+	m.node.ProcessResumed()
 }
 
 // leave drains and stops a node.
@@ -262,11 +278,13 @@ func startLoad(t *testing.T, members func() []*member, users, side int) (stop fu
 			}
 		})
 	}
-	return func() (int, time.Duration) {
+	stop = sync.OnceValues(func() (int, time.Duration) {
 		close(done)
 		group.Wait()
 		return placed, slowest
-	}
+	})
+	t.Cleanup(func() { stop() })
+	return stop
 }
 
 // loadedCluster is a cluster in which users keep placing.
@@ -311,7 +329,6 @@ func inCluster(t *testing.T, loss float64, faults func(*testing.T, *loadedCluste
 				t.Errorf("%s runs no region", m.address)
 			}
 		}
-		stopAll(remaining...)
 	})
 	if placed < 200 {
 		t.Errorf("got %d placements, want at least 200", placed)

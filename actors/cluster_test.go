@@ -72,9 +72,35 @@ func TestClusterNodeIsCutOff(t *testing.T) {
 	})
 }
 
+// TestClusterNodeWasPaused: another node took over during the pause, so the paused node must not answer from memory.
 func TestClusterNodeWasPaused(t *testing.T) {
-	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {
-		c.nodes[1].node.ProcessResumed()
+	synctest.Test(t, func(t *testing.T) {
+		const users = 20 // so many that each node owns some of them, and some of their tiles
+		net := newTestNet()
+		a, b := net.start(t, "a:1", noCooldown), net.start(t, "b:1", noCooldown)
+		userOf := func(i int) string { return fmt.Sprintf("user-%d", i) }
+		tileOf := func(i, turn int) board.Point { return board.Point{X: i%3*100 + i, Y: i/3%3*100 + turn} }
+		placeAll := func(turn int) {
+			for i := range users {
+				placeWithRetries(t, func() *member { return a }, userOf(i), uint64(turn), tileOf(i, turn))
+			}
+		}
+		placeAll(1)
+		<-time.After(10 * time.Second) // a later commit of b would conflict, and make b reload for that reason
+
+		b.pause(func() { placeAll(2) })
+
+		for i := range users {
+			status, err := b.node.UserStatus(t.Context(), board.UserID(userOf(i)))
+			if err != nil || status.Turn != 3 {
+				t.Errorf("%s has turn %d, %v; want turn 3", userOf(i), status.Turn, err)
+			}
+			details, err := b.node.Tile(t.Context(), tileOf(i, 2))
+			if err != nil || details.User != board.UserID(userOf(i)) {
+				t.Errorf("tile %v is by %q, %v; want %s", tileOf(i, 2), details.User, err, userOf(i))
+			}
+		}
+		wantSameBoard(t, a, b)
 	})
 }
 
@@ -108,7 +134,6 @@ func TestSessionsOfAPausedNode(t *testing.T) {
 			a.node.wantAccepted(a.node.place(userID, 0, 1, 1, 1))
 		}
 		waitForAll("the placement", func(m wire.ServerMessage) bool { p, ok := m.(*wire.Placed); return ok && p.Nonce == 1 })
-		stopAll(a, b)
 	})
 }
 
@@ -211,7 +236,6 @@ func TestClusterQueries(t *testing.T) {
 			t.Error("a job with an invalid author was started")
 		}
 		wantSameBoard(t, a, b)
-		stopAll(a, b)
 	})
 }
 
@@ -271,7 +295,6 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			f.failing.Store(false)
 		}
 		expect("all is well again", "abc")
-		stopAll(members...)
 	})
 }
 
@@ -279,7 +302,8 @@ func TestStoreFailsForOneNode(t *testing.T) {
 func TestUnreachableOwner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNet()
-		a, b := n.start(t, "a", nil), n.start(t, "b", nil)
+		a := n.start(t, "a", nil)
+		n.start(t, "b", nil)
 		userID := board.UserID("")
 		for i := 0; a.Owner(fmt.Sprintf("shard/%d", userID.Shard())) != "b" || userID == ""; i++ {
 			userID = board.UserID(fmt.Sprintf("user %d", i))
@@ -293,7 +317,6 @@ func TestUnreachableOwner(t *testing.T) {
 		}
 		n.locked(func() { n.unreachable = false })
 		placeWithRetries(t, func() *member { return a }, string(userID), 1, board.Point{X: 1, Y: 1})
-		stopAll(a, b)
 	})
 }
 
@@ -314,7 +337,6 @@ func TestNonMemberJoins(t *testing.T) {
 		if r := a.node.Readiness(); strings.Contains(strings.Join(r.Reasons, " "), "no member") {
 			t.Errorf("the node has joined, but is still reported: %+v", r)
 		}
-		stopAll(a, b)
 	})
 }
 
@@ -349,7 +371,6 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 			})
 		}
 		wantSameBoard(t, a, b)
-		stopAll(a, b)
 	})
 }
 

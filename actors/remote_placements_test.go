@@ -41,7 +41,6 @@ func TestRemotePlacementsFollowTheirShard(t *testing.T) {
 		}
 		group.Wait()
 		wantSameBoard(t, members[:2]...)
-		stopAll(members[:2]...)
 	})
 }
 
@@ -70,6 +69,5 @@ func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
 			}
 			<-time.After(time.Second)
 		}
-		stopAll(members...)
 	})
 }

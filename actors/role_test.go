@@ -29,7 +29,6 @@ func withEdge(t *testing.T, test func(t *testing.T, owner, edge *member)) {
 			c.Role, c.Store, c.Network = RoleEdge, owner.node.StoreForEdges(), edgeNetwork{c.Network}
 		})
 		test(t, owner, edge)
-		stopAll(edge, owner)
 	})
 }
 

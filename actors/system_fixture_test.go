@@ -29,6 +29,7 @@ type testNode struct {
 	*Member
 	t        *testing.T
 	registry *prometheus.Registry
+	stopOnce sync.Once
 }
 
 // withNode runs a test in virtual time, on a node that is ready.
@@ -50,6 +51,7 @@ func start(t *testing.T, st *mem.Store, change func(*Config)) *testNode {
 }
 
 // newNode starts a System with a board of 300x300 tiles and a cooldown of a minute. change may be nil.
+// The node stops when the test ends. Otherwise synctest would panic after a failed test, and end all other tests too.
 func newNode(t *testing.T, st *mem.Store, change func(*Config)) *testNode {
 	t.Helper()
 	registry := prometheus.NewRegistry()
@@ -64,8 +66,19 @@ func newNode(t *testing.T, st *mem.Store, change func(*Config)) *testNode {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &testNode{System: s, Sessions: s.Sessions, Reader: s.Reader, Operator: s.Operator, Member: s.Member, t: t, registry: registry}
+	n := &testNode{
+		System: s, Sessions: s.Sessions, Reader: s.Reader, Operator: s.Operator, Member: s.Member,
+		t: t, registry: registry,
+	}
+	t.Cleanup(func() {
+		n.Stop(context.Background())
+		<-time.After(10 * time.Second) // the node's timers must expire before the bubble ends
+	})
+	return n
 }
+
+// Stop stops the node, unless it has been stopped before.
+func (n *testNode) Stop(ctx context.Context) { n.stopOnce.Do(func() { n.System.Stop(ctx) }) }
 
 func noCooldown(c *Config) { c.Board.CooldownMs = 0 }
 
