@@ -64,7 +64,7 @@ func startCluster(t *testing.T, o setup) *testCluster {
 		o.hosts = []string{cassandratest.SharedAddr(t)}
 	}
 	if mutant, ok := os.LookupEnv("PLACED_SYSTEM_MUTANT"); ok && o.binary == nil {
-		o.binary, o.env = mutated, append(slices.Clone(o.env), "PLACED_MUTANT="+mutant)
+		o.binary, o.env = faultyBinary, append(slices.Clone(o.env), "PLACED_MUTANT="+mutant)
 	}
 	c := &testCluster{t: t, hosts: o.hosts, keyspace: cassandratest.NewKeyspace(), setup: o}
 	nodes := cmp.Or(o.nodes, clusterNodes)

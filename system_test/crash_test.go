@@ -29,7 +29,7 @@ var placementPoints = []string{
 // first commits of its shards are done.
 func newCrashingNode(t *testing.T, flags ...string) *node {
 	t.Helper()
-	binary, err := crashingBinary()
+	binary, err := faultyBinary()
 	if err != nil {
 		t.Fatal(err)
 	}

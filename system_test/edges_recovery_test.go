@@ -88,7 +88,7 @@ func TestEdgeIsKilledAndPaused(t *testing.T) {
 // TestEdgesWithWrongClocks: edges whose clocks jump, as after sleep, stay ready. They neither outvote the owner nor run planned changes early.
 func TestEdgesWithWrongClocks(t *testing.T) {
 	t.Parallel()
-	binary, err := crashingBinary() // this build can also shift its clock
+	binary, err := faultyBinary()
 	if err != nil {
 		t.Fatal(err)
 	}

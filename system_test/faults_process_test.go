@@ -40,7 +40,7 @@ func validLoad() workload {
 
 // processesInARow runs the process faults one after another on one cluster.
 func processesInARow(tr *trial) {
-	tr.begin(setup{binary: crashingBinary}, defaultLoad())
+	tr.begin(setup{binary: faultyBinary}, defaultLoad())
 	tr.startResizing(time.Second)
 	tr.killAndRestart(tr.cluster.nodes[2])
 	tr.crashAndRestart(tr.cluster.nodes[1], crashpoint.AfterShardCommit)
@@ -97,7 +97,7 @@ func (tr *trial) crashAndRestart(n *node, point string) {
 }
 
 func clusterCrashPoints(tr *trial) {
-	tr.begin(setup{binary: crashingBinary}, defaultLoad())
+	tr.begin(setup{binary: faultyBinary}, defaultLoad())
 	tr.startResizing(time.Second)
 	for i, point := range placementPoints {
 		tr.crashAndRestart(tr.cluster.nodes[i%clusterNodes], point)

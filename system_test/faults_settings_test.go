@@ -189,7 +189,7 @@ func (c *clocks) set(i int, offset time.Duration) {
 func wrongClocks(tr *trial) {
 	k := &clocks{tr: tr}
 	flags := []string{"--width", "300", "--height", "250", "--cooldown", "2s"}
-	tr.beginOn(startCluster(tr.t, setup{binary: crashingBinary, configure: k.configure, flags: flags}), defaultLoad())
+	tr.beginOn(startCluster(tr.t, setup{binary: faultyBinary, configure: k.configure, flags: flags}), defaultLoad())
 	tr.startResizing(time.Second)
 	first, second, third := tr.cluster.nodes[0], tr.cluster.nodes[1], tr.cluster.nodes[2]
 

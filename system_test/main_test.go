@@ -6,9 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -45,11 +43,6 @@ func run(m *testing.M) int {
 	}()
 	return m.Run()
 }
-
-// crashingBinary builds the program that dies at the crash point named by PLACED_CRASH_AT, once.
-var crashingBinary = sync.OnceValues(func() (string, error) {
-	return testprogram.Build(filepath.Join(binaries, "placed-crashing"), testprogram.PlacedPackage, "-tags", "crashpoints")
-})
 
 // eventually polls ok until it returns true, and fails the test on a timeout.
 func eventually(t testing.TB, timeout time.Duration, what string, ok func() bool) {

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
@@ -21,14 +20,16 @@ var mutantPatches = []struct{ file, old, new string }{
 	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 }
 
-// mutated builds the program that breaks the rule named by PLACED_MUTANT, once. The product's code has no hooks for this: the patched files
-// exist only for this build.
-var mutated = sync.OnceValues(func() (string, error) {
+// faultyBinary builds the program whose faults the environment turns on, once. PLACED_CRASH_AT names a crash point,
+// PLACED_CLOCK_FILE shifts the clock, and PLACED_MUTANT names a rule to break. The product's code has no hooks for
+// mutants: the patched files exist only for this build.
+var faultyBinary = sync.OnceValues(func() (string, error) {
 	overlay, err := writeOverlay(filepath.Join(binaries, "overlay"))
 	if err != nil {
 		return "", err
 	}
-	return testprogram.Build(filepath.Join(binaries, "placed-mutated"), testprogram.PlacedPackage, "-overlay", overlay)
+	path := filepath.Join(binaries, "placed-faulty")
+	return testprogram.Build(path, testprogram.PlacedPackage, "-tags", "crashpoints", "-overlay", overlay)
 })
 
 // writeOverlay writes the patched files into dir and returns the path of a file for `go build -overlay`.
@@ -66,12 +67,4 @@ func writeOverlay(dir string) (string, error) {
 	}
 	path := filepath.Join(dir, "overlay.json")
 	return path, os.WriteFile(path, text, 0o600)
-}
-
-// TestMutantsBuild finds patches that no longer fit the product's code, before somebody runs the long TestMutants.
-func TestMutantsBuild(t *testing.T) {
-	t.Parallel()
-	if _, err := mutated(); err != nil {
-		t.Fatal(err)
-	}
 }
