@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
 
 // The tables below say which package may import which. Read a row as "the left side may import the right side".
@@ -143,10 +145,19 @@ func TestCommandImportsGoDown(t *testing.T) {
 	}
 }
 
+// goList returns the command `go list`. The test's cached result then depends on all sources.
+func goList(t *testing.T, args ...string) *exec.Cmd {
+	t.Helper()
+	if err := testprogram.DependOnSources(); err != nil {
+		t.Fatal(err)
+	}
+	return exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
+}
+
 // listImports returns the imports of each package below dir, keyed by its path relative to dir. dir is empty or ends in a slash.
 func listImports(t *testing.T, dir string) map[string][]string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../../"+dir+"...").Output()
+	out, err := goList(t, "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../../"+dir+"...").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,6 @@ import (
 	"go/types"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -30,13 +29,9 @@ func TestPackages(t *testing.T) {
 // loadPackages returns the types of packages of this module, as the compiler wrote them into the build cache.
 func loadPackages(t *testing.T, names ...string) []*types.Package {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}")
+	command := goList(t, "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}")
 	for _, name := range names {
 		command.Args = append(command.Args, module+name)
-		// Without this, go test would reuse its last result: it repeats a test when a folder that the test read has changed.
-		if _, err := os.ReadDir("../../" + name); err != nil {
-			t.Fatal(err)
-		}
 	}
 	command.Stderr = os.Stderr
 	out, err := command.Output()

@@ -13,8 +13,8 @@ import (
 // PlacedPackage is the import path of the program placed.
 const PlacedPackage = "github.com/placed-board/placed/cmd/placed"
 
-// Placed returns the path of the program placed. `make test` links it once for all packages, and names it in the environment variable
-// TEST_PLACED. Without that variable, Placed builds it in dir.
+// Placed returns the path of the program placed. The Makefile links it once for all integration tests, and names it in
+// the environment variable TEST_PLACED. Without that variable, Placed builds it in dir.
 func Placed(dir string) (string, error) {
 	if path := os.Getenv("TEST_PLACED"); path != "" {
 		return path, nil
@@ -24,6 +24,9 @@ func Placed(dir string) (string, error) {
 
 // Build runs go build with the given flags, and returns the path of the program. On Windows, that is path with ".exe" added.
 func Build(path, pkg string, flags ...string) (string, error) {
+	if err := DependOnSources(); err != nil {
+		return "", err
+	}
 	if runtime.GOOS == "windows" {
 		path += ".exe"
 	}
