@@ -1,4 +1,6 @@
-// How the browser tests set up Chromium. runScript (page_test.go) passes its path in the environment.
+// How the browser tests set up Chromium. runScript (page_test.go) passes its path and its address in the environment.
+
+import { chromium } from "playwright-core";
 
 /** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
 const BLOCKING_FEATURES = ["LocalNetworkAccessChecks"];
@@ -17,6 +19,9 @@ export const launchOptions = (...args) => ({
     `--disable-features=${[...BLOCKING_FEATURES, ...COSTLY_FEATURES]}`, ...args,
   ],
 });
+
+/** Connects to the browser that this script has borrowed (browser_pool_test.go). Its `close` ends only the script's pages. */
+export const connectBrowser = () => chromium.connect(process.env.PLACED_BROWSER_URL);
 
 /** Delays a page's HTTP responses by ms. That exposes a test that reads the page without waiting for an answer. */
 export async function addLatency(page, ms) {

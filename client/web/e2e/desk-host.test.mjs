@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
 import { SMALL_PHONE, THAI } from "./account.mjs";
 import {
   checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, lookAt, openWithRole, press, section, tab, waitVisible, withLink,
@@ -139,7 +140,7 @@ check("announcement, cooldown, size, downloads and health", async () => {
   for (const [label, name, content] of [["Picture (PNG)", /\.png$/, /^.PNG.{8}IHDR\0\0\x07\xd0/s], ["Film (GIF)", /\.gif$/, /^GIF89a/], ["History (CSV)", /\.csv$/, /,900,900,5/], ["Backup", /\.tar/, /./]]) {
     const [download] = await Promise.all([host.waitForEvent("download"), press(host, label)]);
     assert.match(download.suggestedFilename(), name);
-    assert.match(readFileSync(await download.path(), "latin1"), content);
+    assert.match((await buffer(await download.createReadStream())).toString("latin1"), content);
   }
   await checkDesk(host, "downloads");
   await tab(host, "overview");

@@ -1,4 +1,4 @@
-// The harness of the browser tests. It launches Chromium, opens pages and waits for conditions. runScript (page_test.go) passes the
+// The harness of the browser tests. It connects to Chromium, opens pages and waits for conditions. runScript (page_test.go) passes the
 // server's addresses in the environment. A test fails if its page logs an error, violates the Content-Security-Policy or contacts
 // another host.
 
@@ -7,8 +7,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { chromium } from "playwright-core";
-import { addLatency, launchOptions } from "./chromium.mjs";
+import { addLatency, connectBrowser } from "./chromium.mjs";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
 import { settings, tokens, until, WAIT } from "./server.mjs";
 
@@ -37,10 +36,7 @@ export function ignoreFaults(pattern) {
 }
 
 before(async () => {
-  browser = await chromium.launch({
-    ...launchOptions(),
-    ignoreDefaultArgs: ["--disable-back-forward-cache"], // real browsers have this cache
-  });
+  browser = await connectBrowser();
 });
 after(() => browser?.close());
 

@@ -2,14 +2,13 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { chromium } from "playwright-core";
-import { launchOptions } from "./chromium.mjs";
+import { connectBrowser } from "./chromium.mjs";
 import { WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_ALLOWED_URL, PLACED_FOREIGN_URL } = process.env;
 let browser, page;
 before(async () => {
-  browser = await chromium.launch(launchOptions());
+  browser = await connectBrowser();
   page = await browser.newPage();
 });
 after(() => browser?.close());

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 )
@@ -20,15 +19,16 @@ const (
 	scriptTimeout = 8 * time.Minute
 )
 
-// TestPageInChromium runs each script against its own server. The scripts say what they check.
+// TestPageBasics fails if a player cannot watch, place, look at the past, or get through an outage.
+func TestPageBasics(t *testing.T) {
+	t.Parallel()
+	runScripts(t, cooldown, "page", "history", "offline", "touch")
+}
+
+// TestPageInChromium checks the details of the page. The scripts say which.
 func TestPageInChromium(t *testing.T) {
 	t.Parallel()
-	for _, script := range []string{"people.test.mjs", "cards.test.mjs", "browser-settings.test.mjs", "page.test.mjs", "storm.test.mjs", "history.test.mjs", "offline.test.mjs", "touch.test.mjs"} {
-		t.Run(strings.TrimSuffix(script, ".test.mjs"), func(t *testing.T) {
-			t.Parallel()
-			runScript(t, startServer(t, cooldown), script, t.ArtifactDir())
-		})
-	}
+	runScripts(t, cooldown, "people", "cards", "browser-settings", "storm")
 }
 
 // TestInvitesInChromium runs invite.test.mjs against a server that requires invites.
@@ -57,6 +57,16 @@ func TestPageInFirefox(t *testing.T) {
 	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+firefox)
 }
 
+// runScripts runs each script NAME.test.mjs as a parallel subtest, against a server of its own.
+func runScripts(t *testing.T, cooldown time.Duration, names ...string) {
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runScript(t, startServer(t, cooldown), name+".test.mjs", t.ArtifactDir())
+		})
+	}
+}
+
 // runScript runs a Node.js test script against the server, and fails if any of its tests fails or is skipped.
 // Screenshots go to the directory artifacts. env is added to the script's environment.
 func runScript(t *testing.T, s *server, script, artifacts string, env ...string) {
@@ -76,6 +86,7 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	cmd.Env = append(os.Environ(),
 		"PLACED_URL="+s.url, "PLACED_ADMIN_URL="+s.admin, "PLACED_ADMIN_TOKEN="+s.adminToken(t), "PLACED_CONTROL_URL="+s.control(t),
 		"PLACED_CHROMIUM="+chromium, "PLACED_ARTIFACTS="+artifacts, fmt.Sprint("PLACED_COOLDOWN_MS=", cooldown.Milliseconds()))
+	cmd.Env = append(cmd.Env, "PLACED_BROWSER_URL="+browsers.borrow(t, node, chromium))
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

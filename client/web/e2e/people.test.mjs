@@ -1,7 +1,7 @@
 // Keyboards, screen readers, languages, banners, and pages that are suspended or under load. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
 import {
   adminApi, api, assertAccessible, assertNoOverlap, check, COOLDOWN_MS, DESKTOP, dismissEnding, goTo, open, PHONE, pickColour, placeAs, RED, settings, shot, until,
   text, WAIT, waitAsync, waitIdle, waitLive, waitPixel, waitReady, WIFI,
@@ -196,7 +196,7 @@ check("the menu saves a PNG, copies a link and goes to coordinates", async () =>
   await fromMenu(page, "#share-open");
   const [download] = await Promise.all([page.waitForEvent("download", WAIT), page.click("#save-png")]);
   assert.match(download.suggestedFilename(), /^board-.*\.png$/);
-  const png = readFileSync(await download.path());
+  const png = await buffer(await download.createReadStream());
   assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [1000, 1000]);
   await fromMenu(page, "#share-open");
   await page.click("#share-copy");

@@ -11,12 +11,7 @@ import (
 // TestPlayersInChromium follows players through the page on all screen sizes. The cooldown outlasts the scripts, which end it by changing the setting.
 func TestPlayersInChromium(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"usability", "held", "painting", "small-screens", "first-minute", "coming-back"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			runScript(t, startServer(t, 5*time.Minute), name+".test.mjs", t.ArtifactDir())
-		})
-	}
+	runScripts(t, 5*time.Minute, "usability", "held", "painting", "small-screens", "first-minute", "coming-back")
 }
 
 // TestPlainStart fails if somebody who tries a new board cannot find its first tiles in a second window, or is not told that they are the host.

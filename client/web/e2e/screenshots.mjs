@@ -2,8 +2,7 @@
 
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { chromium } from "playwright-core";
-import { launchOptions } from "./chromium.mjs";
+import { connectBrowser } from "./chromium.mjs";
 import { adminApi, placeAs, WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
@@ -12,7 +11,7 @@ const PHONE = { viewport: { width: 390, height: 760 }, deviceScaleFactor: 2, isM
 
 let browser;
 before(async () => {
-  browser = await chromium.launch(launchOptions());
+  browser = await connectBrowser();
 });
 after(() => browser?.close());
 

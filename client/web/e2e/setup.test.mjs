@@ -4,15 +4,14 @@ import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { chromium } from "playwright-core";
-import { launchOptions } from "./chromium.mjs";
+import { connectBrowser } from "./chromium.mjs";
 import { installPixelReader, pixel } from "./picture.mjs";
 import { until, WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_EMBED_URL, PLACED_FOREIGN_URL, PLACED_JWT_SECRET, PLACED_ARTIFACTS } = process.env;
 let browser;
 before(async () => {
-  browser = await chromium.launch(launchOptions());
+  browser = await connectBrowser();
 });
 after(() => browser?.close());
 
