@@ -1,4 +1,4 @@
-# `make help` lists the targets. `make test` runs all tests; .ci/run calls it.
+# `make help` lists the targets. docs/contributing/testing.md explains those that test.
 
 SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
@@ -9,34 +9,35 @@ MAKEFLAGS += --no-print-directory
 GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 
-# Tests that need more than Go have the tag integration. Those that take too long for `make test` also have the tag campaign.
+# Tests that need more than Go have the tag integration. Those that take too long for .ci/run also have the tag campaign.
 ALL_TAGS := integration,campaign,crashpoints,figures
-# These packages take longest, so they start first. Only the second list matters under the race detector.
-FIRST_INTEGRATION := ./system_test ./store/cassandra ./deploy/packaging ./bench
+# These packages take longest, so they start first.
 FIRST := ./cmd/placed ./transport
-without_browser = $$($(GO) list -tags integration ./... | grep -v /client/web/e2e)
 # The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
 racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|user)|bench|client/web|system_test)(/|$$)')
 # Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
 PAGE_SHOTS := $(CURDIR)/results/page
 
-# `make test` warns if it takes longer than TEST_MINUTES, and times out after TEST_MINUTES_MAX.
-TEST_MINUTES := 20
-TEST_MINUTES_MAX := 60
+# `make test` runs the quick parts, and `make test-slow` runs the others.
+QUICK_PARTS := check test-go test-page test-cassandra test-journeys
+SLOW_PARTS := test-processes test-proxies test-packaging test-race test-browser
+# Tests with real processes often wait. These slow parts only compute, so they use that time.
+BACKGROUND_PARTS := test-sim fuzz-short
 
-# More flags for go test in test-go, test-race and test-browser.
+# More flags for go test in the parts, such as -count=1.
 TESTFLAGS ?=
 # go test holds a package's result back until all packages before it have ended. gotestsum prints it at once, and the failures at the end.
-# It also keeps the output and the time of each test in results/test.
+# It also keeps the output and the time of each test in results/test. `go test` need not run vet, because `make check` does.
+# Add no build flag here: without one, the tests share their build cache with `go run`, `go test` and editors.
 GOTESTSUM_FORMAT = pkgname
-GOTESTSUM = $(TOOL) gotestsum --format $(GOTESTSUM_FORMAT) --format-hide-empty-pkg --format-icons text --jsonfile results/test/$@.json --
+GOTESTSUM = $(TOOL) gotestsum --format $(GOTESTSUM_FORMAT) --format-hide-empty-pkg --format-icons text --jsonfile results/test/$@.json -- -vet=off -timeout 30m
 
 STORM ?= --duration 10s
 SEEDS ?= 2000
 
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "%-14s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F '\t' '{ printf "%-15s %s\n", $$1, $$2 }'
 
 .PHONY: build
 build: ## build bin/placed and bin/bench
@@ -54,35 +55,21 @@ package-test: ## build all packages, check what is in them, and serve boards fro
 	for suite in bookworm trixie; do deploy/packaging/systemd-test bin/package-test/*.deb $$suite; done
 	deploy/packaging/container-test
 
+.PHONY: publish
+publish: ## build the packages and the image of TAG=v1.2.3, and publish them as a release on GitHub
+	deploy/packaging/publish "$${TAG:-}"
+
 .PHONY: test
-test: ## install what the tests need, then run all of them
-	@timeout -k 30 $(TEST_MINUTES_MAX)m $(MAKE) test-steps || { code=$$?; \
-		if [ $$code -eq 124 ]; then echo 'make test: over $(TEST_MINUTES_MAX) minutes'; fi; exit $$code; }
+test: ## linters, unit tests, and the main paths on Cassandra and in a browser; installs what they need
+	.ci/deps quick
+	@.ci/run-parts $(QUICK_PARTS)
 
-# The tests build the program as a release does, so they compile its dependencies only once. Without debug information, that is quicker still.
-# `go test` need not run vet, because `make check` does.
-.PHONY: test-steps
-test-steps: export CGO_ENABLED := 0
-test-steps: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -vet=off
-test-steps:
-	@took=(); step() { \
-		printf '\n=== %s\n' "$$1"; local at=$$SECONDS; "$${@:2}" || return; took+=("$$1 $$((SECONDS - at)) s"); \
-	}; \
-	step deps $(MAKE) deps; \
-	nice -n 19 $(MAKE) test-background & \
-	code=0; for tests in test-go test-race test-browser; do step $$tests $(MAKE) $$tests || code=$$?; done; \
-	step 'waiting for test-background' wait $$!; [ $$code -eq 0 ] || exit $$code; \
-	printf '\n=== all passed in %d s:%s\n' "$$SECONDS" "$$(printf ' %s;' "$${took[@]}")"; \
-	if [ $$SECONDS -gt $$(($(TEST_MINUTES) * 60)) ]; then echo 'that is over $(TEST_MINUTES) minutes: too slow for two cores'; fi
-
-# Tests with real processes often wait. Steps that only compute use that time, at the lowest priority.
-# The fuzz tests and the simulation print many lines, so their output is held back until they end.
-.PHONY: test-background
-test-background: race-build check
-	@code=0; out=$$(PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} $(MAKE) fuzz-short sim 2>&1) || code=$$?; echo "$$out"; exit $$code
+.PHONY: test-slow
+test-slow: deps ## the parts that `make test` leaves out; installs what they need
+	@.ci/run-parts --background '$(BACKGROUND_PARTS)' $(SLOW_PARTS)
 
 .PHONY: check
-check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types and web APIs, oxlint, ruff
+check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types and web APIs, oxlint, ruff, actionlint
 	@unformatted=$$(find . -name '*.go' -not -path '*/node_modules/*' -not -path './.cache/*' -print0 | xargs -0 $(TOOL) gofumpt -l); \
 		if [ -n "$$unformatted" ]; then printf 'not formatted (gofumpt -w):\n%s\n' "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
@@ -97,28 +84,60 @@ check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go
 	npm --prefix client/web run compat
 	client/web/node_modules/.bin/oxlint .
 	.cache/venv/bin/ruff check .
+	$(TOOL) actionlint .github/workflows/*.yml
 
-# All packages share one build of placed.
-.PHONY: test-program
-test-program:
+# Go repeats only the packages whose code or files have changed.
+.PHONY: test-go
+test-go: ## the tests that need only Go
+	$(GOTESTSUM) -p 3 $(TESTFLAGS) $(FIRST) ./...
+
+# All integration tests share one build of placed.
+.PHONY: test-programs
+test-programs:
 	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
 
-test-go test-browser: export TEST_PLACED := $(CURDIR)/bin/test/placed
-test-go: export BENCH_PLACED := $(CURDIR)/bin/test/placed
+# In the target test-NAME, run_part runs the integration tests that internal/testkit/testparts/parts.go lists under NAME.
+# They always run, because Go's cache does not notice when the programs that they start have changed.
+run_part = tests=$$($(GO) run ./internal/testkit/testparts $(@:test-%=%)); \
+	TEST_PLACED='$(CURDIR)/bin/test/placed' BENCH_PLACED='$(CURDIR)/bin/test/placed' \
+	$(WITH_CASSANDRA) $(GOTESTSUM) -tags integration -count=1 -p 3 $$tests $(TESTFLAGS)
 
-# bin/test/run starts one Cassandra for all packages.
-.PHONY: test-go
-test-go: test-program ## all Go tests with the tag integration, but for the browser tests and the simulation
-	bin/test/run $(GOTESTSUM) -tags integration -skip '^TestSim' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST_INTEGRATION) $(FIRST) $(without_browser)
+# bin/test/run starts one Cassandra for all packages of a part.
+test-cassandra test-processes: WITH_CASSANDRA := bin/test/run
 
-# These run by themselves, because the browsers would starve the servers of other tests of CPU time.
-# They are one package, so each test is printed when it ends.
-.PHONY: test-browser
-test-browser: GOTESTSUM_FORMAT = testname
-test-browser: test-program ## the tests of the page in real browsers
-	rm -rf '$(PAGE_SHOTS)'
-	mkdir -p '$(PAGE_SHOTS)'
-	$(GOTESTSUM) -tags integration -count=1 -parallel 3 -timeout 45m -artifacts -outputdir '$(PAGE_SHOTS)' $(TESTFLAGS) ./client/web/e2e
+.PHONY: test-page
+test-page: ## the unit tests of the page
+	@$(run_part)
+
+.PHONY: test-cassandra
+test-cassandra: test-programs ## the store and a cluster of three nodes, on a real Cassandra
+	@$(run_part)
+
+.PHONY: test-processes
+test-processes: test-programs ## real processes that crash, old boards, bench, and all other integration tests
+	@$(run_part)
+
+.PHONY: test-proxies
+test-proxies: test-programs ## nginx, Varnish, a stand-in for a CDN, and a certificate authority
+	@$(run_part)
+
+.PHONY: test-packaging
+test-packaging: ## the packages for this machine only, and go install; package-test tries all packages
+	@$(run_part)
+
+# The browser tests are one package, so each test is printed when it ends.
+.PHONY: test-journeys test-browser
+test-journeys: ## twelve journeys of players and hosts, in Chromium
+test-browser: ## all other scripts in Chromium and Firefox
+test-journeys test-browser: GOTESTSUM_FORMAT = testname
+test-journeys test-browser: test-programs
+	@rm -rf '$(PAGE_SHOTS)/$@'
+	@mkdir -p '$(PAGE_SHOTS)/$@'
+	@$(run_part) -parallel 3 -artifacts -outputdir '$(PAGE_SHOTS)/$@'
+
+.PHONY: test-sim
+test-sim: ## the simulation over 1500 seeds, and its mutants
+	PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} .ci/sim
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel|TestScenes.*)$$
@@ -126,16 +145,11 @@ SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsEx
 # The race detector needs cgo. With this tag, Pebble still uses the zstd of a release, and not a C library that is slow to compile.
 RACE := -race -tags pebblegozstd
 
-# race-build fills the build cache for test-race.
-.PHONY: race-build
-race-build:
-	CGO_ENABLED=1 $(GO) list $(RACE) -test -export $(racing) >/dev/null
-
 # The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GOTESTSUM) $(RACE) -exec "'$(CURDIR)/.ci/with-path' '$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -count=1 -p 3 -timeout 30m $(TESTFLAGS) $(FIRST) $(racing)
+		$(GOTESTSUM) $(RACE) -exec "'$(CURDIR)/.ci/with-path' '$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -p 3 $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
