@@ -100,7 +100,7 @@ var mutants = map[string][]testmutant.Patch{
 	}; OLD`}},
 }
 
-// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim shows that these seeds pass without one.
+// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim shows that these seeds pass without one.
 const simMutantSeeds = 1500
 
 // TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.

@@ -84,7 +84,7 @@ func (l link) follow() error {
 
 // TestNoBrokenLinks: every relative link leads to a file, and to the heading that it names.
 func TestNoBrokenLinks(t *testing.T) {
-	for _, path := range documents(t, "*.md", "*/*.md", "docs/adr/*.md", "client/web/*.md") {
+	for _, path := range documents(t, "*.md", "*/*.md", "docs/*/*.md", "client/web/*.md") {
 		for _, l := range linksOf(t, path) {
 			if err := l.follow(); err != nil {
 				t.Errorf("%s:%d: the link to %s: %v", path, l.line, l.path, err)

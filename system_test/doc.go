@@ -13,7 +13,8 @@
 //   - `placed ctl verify` finds nothing;
 //   - the history of each user and each polled tile is linearizable, allowing for stale reads.
 //
-// All tests here have the build tag integration. `make test` runs the short scenarios. `make system-test` runs all, in the parts that CONTRIBUTING.md lists.
+// All tests here have the build tag integration. `make test-processes` runs the short scenarios.
+// `make system-test` runs all, in the parts that docs/contributing/long-tests.md lists.
 // Network and edge scenarios need root on Linux. PLACED_SYSTEM_SEED repeats the users' random choices, but not the timing.
 // TEST_CASSANDRA names a running Cassandra to use instead of starting the shared one.
 //

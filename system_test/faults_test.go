@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// scenario is a sequence of faults on a cluster under load. Short ones run in `make test`, all of them in `make system-test`.
+// scenario is a sequence of faults on a cluster under load. Short ones run in `make test-processes`, all of them in `make system-test`.
 type scenario struct {
 	name  string
 	short bool

@@ -67,7 +67,7 @@ var mutants = map[string][]testmutant.Patch{
 	"bounds: an idle board checks too often": {{"check.go", "s.known.uncleaned = c\n", "OLD; if MUTANT { s.check.due = s.config.Now().Add(checkEvery - 10*time.Second) }\n"}},
 }
 
-// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test`, TestSim passes on these seeds.
+// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim passes on these seeds.
 const simMutantSeeds = 1500
 
 func TestSimMutants(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// SharedVariable names the environment variable with the address of a running Cassandra. `make test` starts one for all packages.
+// SharedVariable names the environment variable with the address of a running Cassandra. The Makefile starts one for all packages.
 const SharedVariable = "TEST_CASSANDRA"
 
 // ownShared is the node that this process starts if SharedVariable is not set.
