@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/contract"
 )
@@ -93,10 +95,7 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("room show")
 	r.run("room off", "--why", "a test")
 
-	r.s = serve(t, "--store", "mem", "--hold-level", "0.3.0")
-	r.run("status")
-	r.run("upgrade finish", "--yes")
-
+	r.runHeldBoard()
 	r.runContinuousBackup()
 	contract.Check(t, contractDir+"json.txt", r.lines)
 	r.checkEveryCommandRan()
@@ -114,6 +113,20 @@ func (r *recorder) runReports(reporter visitor) {
 	r.run("reports --settle", open[0].(map[string]any)["id"].(string))
 }
 
+// runHeldBoard runs the commands that say what waits for a hold, and then ends the hold.
+func (r *recorder) runHeldBoard() {
+	t := r.s.t
+	t.Helper()
+	r.s = serve(t, "--store", "mem", "--cooldown", "0s", "--hold-level", "0.3.0")
+	r.run("status")
+	r.run("cluster status")
+	_, group := r.s.foundGroupAs("Ann")
+	r.s.mustCtl("moderator", "add", "Mal")
+	r.s.mustCtl("--by=Mal", "groups", "remove", string(group), "--yes")
+	r.run("moderator undo", "Mal", "--since", "1h")
+	r.run("upgrade finish", "--yes")
+}
+
 // runContinuousBackup reads the status of a node with a continuous backup, and tests that backup.
 func (r *recorder) runContinuousBackup() {
 	t := r.s.t
@@ -129,6 +142,18 @@ func (r *recorder) runContinuousBackup() {
 	var report any
 	decode(t, runPlaced(t.Context(), "test-backup", folder, "-o", "json", "--quiet"), &report)
 	r.add("test-backup:", "", report)
+
+	tooOld := runPlaced(t.Context(), "test-backup", folder, "-o", "json", "--quiet", "--max-age", "1ns")
+	if err := json.Unmarshal([]byte(tooOld.stdout), &report); err != nil {
+		t.Fatalf("%v in %+v", err, tooOld)
+	}
+	r.add("test-backup:", "", report)
+
+	// Some fields appear only after a restore, or after minutes of failures. So take them from the type.
+	type status struct {
+		Backup board.BackupStatus `json:"backup"`
+	}
+	r.lines = append(r.lines, contract.JSONFields[status]("ctl status")...)
 }
 
 // checkEveryCommandRan fails for a command whose fields the list cannot hold, because the test does not run it.
