@@ -84,6 +84,7 @@ type recordedRequest struct {
 	Method, Path string // {epoch} stands for the board's epoch, which a restore changes
 	Body         json.RawMessage
 	Token        string // empty for a stranger
+	ProxyUser    string `json:"proxy_user"` // the user whom a proxy names, in place of a token
 
 	Status int
 	Answer any    // the fields of a JSON answer that do not change with time; nil for other answers
@@ -97,6 +98,9 @@ func (r recordedRequest) diff(n *node) string {
 	header := []string{asPage + n.url, "Content-Type: application/json"}
 	if r.Token != "" {
 		header = append(header, "Authorization: Bearer "+r.Token)
+	}
+	if r.ProxyUser != "" {
+		header = append(header, "X-Forwarded-User: "+r.ProxyUser)
 	}
 	a := mustRequest(n.t, http.DefaultClient, r.Method, n.url+r.Path, string(r.Body), header...)
 	if a.status != r.Status {

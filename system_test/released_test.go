@@ -90,6 +90,40 @@ var releases = []release{
 		passphrase:   "Schlu\u0308ssel zum Cafe\u0301",
 		checkPlayers: checkRequests,
 	},
+	{
+		name: "0.5.0",
+		sources: []source{
+			fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace, fromCopy, fromEarlierCopy,
+		},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkPublicAnswers,
+	},
+	{
+		name:         "0.5.0-private",
+		sources:      []source{fromStopped, fromCopy},
+		passphrase:   "Schl\u00fcssel zum Brett",
+		private:      true,
+		checkPlayers: checkRequests,
+	},
+	{
+		name:         "0.5.0-growing",
+		sources:      []source{fromStopped, fromCopy},
+		passphrase:   "Schlu\u0308ssel zum Cafe\u0301", // decomposed letters (NFD)
+		checkPlayers: checkRequests,
+	},
+	{
+		name:         "0.5.0-held", // the node gets no --hold-level, so the hold must come from the board
+		sources:      []source{fromStopped, fromBackup},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkRequests,
+	},
+	{
+		name:         "0.5.0-proxy",
+		sources:      []source{fromStopped, fromBackup},
+		flags:        []string{"--trusted-proxies", "127.0.0.1", "--sign-in-url", "https://board.example.org/in"},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkRequests,
+	},
 }
 
 // path returns the path of a file or folder of the release.
@@ -109,6 +143,7 @@ var recordedCommands = map[string]string{
 	"room":             "room show",
 	"settings":         "settings get",
 	"settings-history": "settings history",
+	"status":           "status",
 	"verify":           "verify",
 }
 
