@@ -31,6 +31,8 @@ import (
 var upgradeScenarios = []scenario{
 	{name: "rolling upgrade", run: fromPreviousRelease.onCassandra},
 	{name: "rolling upgrade with edges", run: fromPreviousRelease.withEdges},
+	{name: "rolling upgrade from 0.4.0", run: fromRelease040.onCassandra},
+	{name: "rolling upgrade from 0.4.0 with edges", run: fromRelease040.withEdges},
 	{name: "rolling upgrade from 0.3.0", run: fromRelease030.onCassandra},
 	{name: "rolling upgrade from 0.3.0 with edges", run: fromRelease030.withEdges},
 	{name: "rolling upgrade from 0.2.0", run: fromRelease020.onCassandra},
@@ -45,7 +47,8 @@ type upgrade struct {
 }
 
 var (
-	fromPreviousRelease = upgrade{from: "0.4.0"}
+	fromPreviousRelease = upgrade{from: "0.5.0"}
+	fromRelease040      = upgrade{from: "0.4.0"}
 	fromRelease030      = upgrade{from: "0.3.0"}
 	fromRelease020      = upgrade{from: "0.2.0", lacksRenames: true}
 )
