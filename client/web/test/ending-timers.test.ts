@@ -9,7 +9,7 @@ import { installBrowser, stub } from "./fake-browser.ts";
 import { SETTINGS } from "./session-fixture.ts";
 import { flushPromises, TestClock, testWithClockFaults } from "./support.ts";
 
-/** Loads the feature, which needs a document. The page has to load first, without a document. */
+/** Loads the feature in a fake browser. app.ts loads first, because it would start the whole page if it found a document. */
 async function loadEnding(clock: TestClock) {
   await import("../src/app.ts");
   installBrowser(clock);

@@ -30,7 +30,7 @@ export const flushPromises = () => new Promise<void>((resolve) => setImmediate(r
 
 /** How a test clock differs from an exact clock. */
 export interface ClockFaults {
-  /** Timers fire this much too early, unless they are no longer than that. */
+  /** Timers fire this much too early. Timers with a shorter delay fire on time. */
   readonly earlyMs?: number;
   /** Timers fire this much too late. */
   readonly lateMs?: number;

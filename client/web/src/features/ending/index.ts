@@ -72,7 +72,7 @@ export class Ending {
     const viewMayMove = this.#stream || this.#finale === null; // the copy of a larger board changes with the view
     if (this.#hash !== null && hash !== this.#hash && (whole || !viewMayMove)) this.refresh();
     this.#hash = hash;
-    const nowMs = performance.now(); // read once, or `asked` could clear a request that was not due before
+    const nowMs = performance.now(); // read once, or a request could fall due between two reads and never be sent
     const due = this.#pace.isDue(nowMs);
     const recounts = this.#finale !== null && this.#pace.isRecountDue(nowMs);
     if (!due && !recounts) return;

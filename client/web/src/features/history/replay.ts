@@ -206,7 +206,7 @@ export class Replay {
 
   /**
    * Schedules the next stop while playing. Otherwise it schedules a fresh copy of the board on screen for staleAtMs,
-   * which may have passed. A missing board has no such time.
+   * which may have passed. staleAtMs is undefined if the server has no board for this stop.
    */
   #scheduleNext(staleAtMs?: number): void {
     const last = this.#stops.length - 1;
