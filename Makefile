@@ -24,7 +24,7 @@ SLOW_PARTS := test-processes test-proxies test-packaging test-race test-browser
 # Tests with real processes often wait. These slow parts only compute, so they use that time.
 BACKGROUND_PARTS := test-sim fuzz-short
 
-# More flags for go test in the parts, such as -count=1.
+# More flags for go test in all parts but those in the background, such as -count=1.
 TESTFLAGS ?=
 # go test holds a package's result back until all packages before it have ended. gotestsum prints it at once, and the failures at the end.
 # It also keeps the output and the time of each test in results/test. `go test` need not run vet, because `make check` does.
@@ -92,11 +92,11 @@ test-go: ## the tests that need only Go
 	$(GOTESTSUM) -p 3 $(TESTFLAGS) $(FIRST) ./...
 
 # All integration tests share one build of placed.
-.PHONY: test-programs
-test-programs:
+.PHONY: build-for-tests
+build-for-tests:
 	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
 
-# In the target test-NAME, run_part runs the integration tests that internal/testkit/testparts/parts.go lists under NAME.
+# In the target test-NAME, run_part runs the integration tests that internal/testkit/testparts/parts.go assigns to NAME.
 # They always run, because Go's cache does not notice when the programs that they start have changed.
 run_part = tests=$$($(GO) run ./internal/testkit/testparts $(@:test-%=%)); \
 	TEST_PLACED='$(CURDIR)/bin/test/placed' BENCH_PLACED='$(CURDIR)/bin/test/placed' \
@@ -110,15 +110,19 @@ test-page: ## the unit tests of the page
 	@$(run_part)
 
 .PHONY: test-cassandra
-test-cassandra: test-programs ## the store and a cluster of three nodes, on a real Cassandra
+test-cassandra: build-for-tests ## the store and a cluster of three nodes, on a real Cassandra
 	@$(run_part)
 
+# This part builds as a release does, and so shares the build cache of test-packaging.
+# Without cgo, the embedded store allocates and compresses with other code.
 .PHONY: test-processes
-test-processes: test-programs ## real processes that crash, old boards, bench, and all other integration tests
+test-processes: export CGO_ENABLED := 0
+test-processes: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+test-processes: build-for-tests ## real processes that crash, old boards, bench, and all other integration tests
 	@$(run_part)
 
 .PHONY: test-proxies
-test-proxies: test-programs ## nginx, Varnish, a stand-in for a CDN, and a certificate authority
+test-proxies: build-for-tests ## nginx, Varnish, a stand-in for a CDN, and a certificate authority
 	@$(run_part)
 
 .PHONY: test-packaging
@@ -130,7 +134,7 @@ test-packaging: ## the packages for this machine only, and go install; package-t
 test-journeys: ## twelve journeys of players and hosts, in Chromium
 test-browser: ## all other scripts in Chromium and Firefox
 test-journeys test-browser: GOTESTSUM_FORMAT = testname
-test-journeys test-browser: test-programs
+test-journeys test-browser: build-for-tests
 	@rm -rf '$(PAGE_SHOTS)/$@'
 	@mkdir -p '$(PAGE_SHOTS)/$@'
 	@$(run_part) -parallel 3 -artifacts -outputdir '$(PAGE_SHOTS)/$@'
@@ -146,10 +150,12 @@ SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsEx
 RACE := -race -tags pebblegozstd
 
 # The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
+# The C compiler finds its assembler and its linker through COMPILER_PATH.
 .PHONY: test-race
 test-race: ## run the tests that need only Go under the race detector
 	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		$(GOTESTSUM) $(RACE) -exec "'$(CURDIR)/.ci/with-path' '$$($(GO) env GOROOT)/bin'" -skip '$(SKIP_RACE)' -p 3 $(TESTFLAGS) $(FIRST) $(racing)
+		CC=$$(command -v "$$($(GO) env CC)") COMPILER_PATH=$$PATH PATH=$$($(GO) env GOROOT)/bin \
+		$(GOTESTSUM) $(RACE) -skip '$(SKIP_RACE)' -p 3 $(TESTFLAGS) $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario

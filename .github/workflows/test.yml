@@ -48,5 +48,6 @@ jobs:
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version-file: go.mod
+          cache-dependency-path: "*.sum"
       - run: make deps
       - run: make ${{ matrix.part }}
