@@ -20,9 +20,9 @@ var mutantPatches = []struct{ file, old, new string }{
 	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 }
 
-// faultyBinary builds the program whose faults the environment turns on, once. PLACED_CRASH_AT names a crash point,
-// PLACED_CLOCK_FILE shifts the clock, and PLACED_MUTANT names a rule to break. The product's code has no hooks for
-// mutants: the patched files exist only for this build.
+// faultyBinary builds placed with faults, once for all tests. Environment variables turn them on: PLACED_CRASH_AT names
+// a crash point, PLACED_CLOCK_FILE shifts the clock, and PLACED_MUTANT names a rule to break.
+// The product's code has no hooks for mutants: the patched files exist only for this build.
 var faultyBinary = sync.OnceValues(func() (string, error) {
 	overlay, err := writeOverlay(filepath.Join(binaries, "overlay"))
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 )
 
 // Each mutant breaks one rule of the whole process. PLACED_MUTANT names it. The fault campaign has to notice it. The tests add this file to
-// cmd/placed when they build the program for TestMutants (mutated_test.go).
+// cmd/placed when they build faultyBinary (mutated_test.go).
 const (
 	mutantNone  = ""
 	mutantFence = "no-condition" // commits of shards are applied whatever the version is
