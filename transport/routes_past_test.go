@@ -97,6 +97,17 @@ func TestHeat(t *testing.T) {
 	}
 }
 
+// A cached heat map must not answer a request for another period. The fake counts one placement for each minute.
+func TestHeatMapsOfTwoPeriodsDiffer(t *testing.T) {
+	h := start(t, nil)
+	short, long := h.do("GET", "/api/v1/heat.png?minutes=5", ""), h.do("GET", "/api/v1/heat.png?minutes=1440", "")
+	wantStatus(t, "five minutes", short, 200)
+	wantStatus(t, "a day", long, 200)
+	if bytes.Equal(short.body, long.body) {
+		t.Error("a day has the heat map of five minutes")
+	}
+}
+
 func TestInvalidPastQueries(t *testing.T) {
 	h := start(t, nil)
 	for path, want := range map[string]struct {
