@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -105,5 +106,29 @@ func TestScheduleDeletesOnlyItsOwn(t *testing.T) {
 	defer file.Close()
 	if _, err := Check(file); err != nil {
 		t.Error(err)
+	}
+}
+
+// One failure must not leave a board without a backup for another whole day.
+func TestScheduleRetriesSoonAfterAFailure(t *testing.T) {
+	for every, want := range map[time.Duration]time.Duration{24 * time.Hour: 5 * time.Minute, time.Minute: time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			config := hourly(t.TempDir(), nil)
+			config.Every = every
+			s := mustSchedule(t, config)
+			if err := os.Remove(config.Dir); err != nil {
+				t.Fatal(err)
+			}
+			testfile.Write(t, config.Dir, "a file in place of the folder")
+			began := time.Now()
+			for range 2 {
+				if err := s.BackUpWhenDue(t.Context()); err == nil {
+					t.Fatal("a backup succeeded without a folder")
+				}
+			}
+			if got := time.Since(began); got != want {
+				t.Errorf("with a backup every %v, the second attempt came after %v, want %v", every, got, want)
+			}
+		})
 	}
 }
