@@ -6,8 +6,9 @@ import {
   touch, waitVisible,
 } from "./desk.mjs";
 import {
-  adminApi, api, check, ignoreFaults, PHONE, placeAs, sendAs, settings, shot, SOON_MS, tokens, until, waitIdle,
+  adminApi, api, check, ignoreFaults, open, PHONE, placeAs, sendAs, settings, shot, SOON_MS, tokens, until, waitIdle,
 } from "./harness.mjs";
+import { fillReport, openCard, sendReport } from "./report.mjs";
 
 const GUESTS = "Ana Ben Cleo Dev Eli Fay Gus Hugo Ida Jon Kai Lea".split(" ");
 const TROLL = "Grim";
@@ -191,4 +192,16 @@ check("the desk says if somebody still paints like the troll, until the removal 
   await confirmStep(host);
   assert.ok(await notice.isHidden());
   await until(async () => (await bannedUsers()).length === 0);
+});
+
+check("a guest sends a report again after a failure, without typing it again", async () => {
+  const guest = await open(PHONE, "Zoe");
+  await openCard(guest, 35, 5);
+  await fillReport(guest, "Offensive picture", "typed once");
+  await guest.route("**/api/v1/reports", (route) => route.abort(), { times: 1 });
+  await press(guest, "Send report");
+  await waitVisible(guest, "The server cannot be reached.", "#report");
+  await sendReport(guest);
+  ignoreFaults(/ERR_FAILED/);
+  assert.equal((await adminApi("reports", "GET")).filter((r) => r.text === "typed once").length, 1);
 });

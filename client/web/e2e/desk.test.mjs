@@ -7,7 +7,7 @@ import {
   pressUnderMore, section, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, until } from "./harness.mjs";
-import { tapAndWait } from "./screens.mjs";
+import { fillReport, openCard, sendReport } from "./report.mjs";
 
 const REASON = "Leave <b>other</b> pictures alone";
 
@@ -16,24 +16,6 @@ async function timed(tool, ...steps) {
   const began = performance.now();
   for (const step of steps) await step();
   console.log(`tool: ${tool}: ${Math.round(performance.now() - began)} ms`);
-}
-
-/** Opens a tile's card. */
-async function openCard(page, x, y) {
-  const at = (await lookAt(page, x, y, 24))(x, y);
-  if (isPhone(page)) await tapAndWait(page, at.x, at.y, () => !document.getElementById("tile").hidden);
-  else await page.mouse.click(at.x, at.y);
-}
-
-async function fillReport(page, reason, details) {
-  await press(page, "Report");
-  await page.getByLabel(reason).check();
-  await page.getByLabel("Details").fill(details);
-}
-
-async function sendReport(page) {
-  await press(page, "Send report");
-  await page.locator("#report").waitFor({ state: "detached" });
 }
 
 /** The colours that the preview shows at points of the screen, as 0xRRGGBB. */
