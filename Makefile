@@ -19,10 +19,11 @@ racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actor
 PAGE_SHOTS := $(CURDIR)/results/page
 
 # `make test` runs the quick parts, and `make test-slow` runs the others.
-QUICK_PARTS := check test-go test-page test-cassandra test-journeys
+QUICK_PARTS := test-go test-page test-cassandra test-journeys
 SLOW_PARTS := test-processes test-proxies test-packaging test-race test-browser
-# Tests with real processes often wait. These slow parts only compute, so they use that time.
-BACKGROUND_PARTS := test-sim fuzz-short
+# Tests with real servers often wait. These parts only compute, so they use that time.
+QUICK_BACKGROUND_PARTS := check
+SLOW_BACKGROUND_PARTS := test-sim fuzz-short
 
 # More flags for go test in all parts but those in the background, such as -count=1.
 TESTFLAGS ?=
@@ -62,11 +63,11 @@ publish: ## build the packages and the image of TAG=v1.2.3, and publish them as 
 .PHONY: test
 test: ## linters, unit tests, and the main paths on Cassandra and in a browser; installs what they need
 	.ci/deps quick
-	@.ci/run-parts $(QUICK_PARTS)
+	@.ci/run-parts --background '$(QUICK_BACKGROUND_PARTS)' $(QUICK_PARTS)
 
 .PHONY: test-slow
 test-slow: deps ## the parts that `make test` leaves out; installs what they need
-	@.ci/run-parts --background '$(BACKGROUND_PARTS)' $(SLOW_PARTS)
+	@.ci/run-parts --background '$(SLOW_BACKGROUND_PARTS)' $(SLOW_PARTS)
 
 .PHONY: check
 check: ## formatting, vet, staticcheck, exhaustive sum types, modern Go, tidy go.mod, the page's types and web APIs, oxlint, ruff, actionlint

@@ -4,10 +4,12 @@ package web
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +53,8 @@ func TestUnitTypeScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := []string{"--test", "--test-reporter=spec"}
+	// By default, Node.js leaves one core idle.
+	run := []string{"--test", "--test-reporter=spec", fmt.Sprint("--test-concurrency=", runtime.NumCPU())}
 	for _, name := range tests {
 		run = append(run, filepath.Join(out, strings.TrimSuffix(filepath.Base(name), ".ts")+".mjs"))
 	}
