@@ -18,7 +18,7 @@ func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	}
 	status := c.sendLocked(c.pinged.of(m))
 	if status == wire.WriteDone || status == wire.WriteKept {
-		c.earlyPingAtMs.Store(0)
+		c.earlyPingAtMs.CompareAndSwap(atMs, 0) // a quick pong may have set the time of the next ping already
 		c.metrics.pings.Inc()
 		c.nc.SetReadDeadline(now.Add(min(c.cfg.PingAfter, c.cfg.DeadAfter-c.cfg.PingAfter)))
 	}
