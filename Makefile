@@ -20,7 +20,7 @@ PAGE_SHOTS := $(CURDIR)/results/page
 
 # `make test` runs the quick parts, and `make test-slow` runs the others.
 QUICK_PARTS := test-go test-page test-cassandra test-journeys
-SLOW_PARTS := test-processes test-proxies test-packaging test-race test-browser
+SLOW_PARTS := test-race test-processes test-proxies test-packaging test-browser
 # Tests with real servers often wait. These parts only compute, so they use that time.
 QUICK_BACKGROUND_PARTS := check
 SLOW_BACKGROUND_PARTS := test-sim fuzz-short
@@ -130,6 +130,7 @@ test-proxies: build-for-tests ## nginx, Varnish, a stand-in for a CDN, and a cer
 test-packaging: ## the packages for this machine only, and go install; package-test tries all packages
 	@$(run_part)
 
+# Browsers would starve the servers of other tests, so these parts run by themselves.
 # The browser tests are one package, so each test is printed when it ends.
 .PHONY: test-journeys test-browser
 test-journeys: ## twelve journeys of players and hosts, in Chromium
