@@ -206,6 +206,15 @@ type Health struct {
 	FreeBytes uint64 // left for the store's data; 0 when not known
 	LowSpace  bool   // space is low: new placements are refused, but those in an outbox are still written
 	Err       error  // why writes cannot succeed at the moment, or nil
+
+	// Avoided lists the store's hosts that get no requests while others work better, sorted by address.
+	Avoided []AvoidedHost
+}
+
+// AvoidedHost is a machine of the store that does not work well.
+type AvoidedHost struct {
+	Address string // host:port
+	Cause   string // completes a sentence whose subject is the host, such as "does not answer"
 }
 
 // Store keeps one board. All methods may be called from many goroutines.
