@@ -71,6 +71,12 @@ type ClusterReport struct {
 	Node    string        `json:"node"` // address of the reporting node
 	Members []NodeReport  `json:"members"`
 	Upgrade UpgradeReport `json:"upgrade"`
+
+	// Nodes up to 0.5.0 leave the fields below empty.
+
+	JobsNode string   `json:"jobs_node,omitempty"` // address of the node that runs the jobs
+	Faults   []Fault  `json:"faults,omitempty"`    // of members, of other nodes and of Cassandra hosts
+	Stopped  []string `json:"stopped,omitempty"`   // addresses of the nodes that were stopped lately, and not replaced
 }
 
 // UpgradeReport says how far an upgrade has come.
