@@ -61,6 +61,9 @@ type Options struct {
 	Disposable bool
 	// Optimize runs the JVM as in production, for benchmarks. Otherwise it starts faster and uses less CPU time in its first minutes.
 	Optimize bool
+	// Prefix returns a command that runs the JVM of the node at an address, such as one that enters a network namespace.
+	// It is called at each start, and may be nil. The address then need not be local, and both ports must be given.
+	Prefix func(listenAddress string) []string
 	// Log receives messages about downloads, starts and stops; nil discards them. The node's own log is Dir/cassandra.log.
 	Log *slog.Logger
 
@@ -245,9 +248,12 @@ func (n *Node) start(ctx context.Context) (err error) {
 			n.release()
 		}
 	}()
-	freePorts, err := reservePorts(n.opts.ListenAddress, &n.opts.CQLPort, &n.opts.StoragePort)
-	if err != nil {
-		return err
+	freePorts := func() {}
+	if n.opts.Prefix == nil {
+		freePorts, err = reservePorts(n.opts.ListenAddress, &n.opts.CQLPort, &n.opts.StoragePort)
+		if err != nil {
+			return err
+		}
 	}
 	defer freePorts()
 	if err := writeConfig(n.opts); err != nil {
@@ -301,7 +307,11 @@ func (n *Node) launchJVM(args []string) (*testprocess.Process, error) {
 		return nil, err
 	}
 	defer logFile.Close() // the JVM has its own descriptor
-	cmd := exec.Command(n.java, args...)
+	line := append([]string{n.java}, args...)
+	if n.opts.Prefix != nil {
+		line = append(n.opts.Prefix(n.opts.ListenAddress), line...)
+	}
+	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = ownProcessGroup()
 	return testprocess.Launch(cmd)

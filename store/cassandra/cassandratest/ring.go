@@ -29,17 +29,24 @@ type Ring struct {
 // StartRing brings three nodes up, one after the other, and returns when each of them sees all three. opts.Dir gets a folder
 // for each node; opts.ListenAddress is not used, and each node gets a free JMX port. When it fails, nothing is left running.
 func StartRing(ctx context.Context, opts Options) (*Ring, error) {
-	if opts.Dir == "" {
-		return nil, errors.New("cassandratest: Options.Dir is empty")
-	}
+	var hosts []string
 	for i := range RingNodes {
-		opts.ring = append(opts.ring, fmt.Sprintf("127.0.0.%d", i+1))
+		hosts = append(hosts, fmt.Sprintf("127.0.0.%d", i+1))
 	}
 	for _, port := range []*int{&opts.CQLPort, &opts.StoragePort} {
-		if err := ringPort(opts.ring, port); err != nil {
+		if err := ringPort(hosts, port); err != nil {
 			return nil, fmt.Errorf("cassandratest: ring: %w", err)
 		}
 	}
+	return StartRingAt(ctx, opts, hosts)
+}
+
+// StartRingAt is StartRing for three other addresses. opts must have both ports.
+func StartRingAt(ctx context.Context, opts Options, hosts []string) (*Ring, error) {
+	if opts.Dir == "" {
+		return nil, errors.New("cassandratest: Options.Dir is empty")
+	}
+	opts.ring = hosts
 	r := &Ring{}
 	dir := opts.Dir
 	for i, host := range opts.ring {
