@@ -101,8 +101,13 @@ func (n *node) metrics() map[string]float64 {
 	if a.status != http.StatusOK {
 		n.t.Fatalf("GET /metrics: %d %s", a.status, a.body)
 	}
+	return n.parseMetrics(a.body)
+}
+
+func (n *node) parseMetrics(body []byte) map[string]float64 {
+	n.t.Helper()
 	series := map[string]float64{}
-	for line := range strings.Lines(string(a.body)) {
+	for line := range strings.Lines(string(body)) {
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue

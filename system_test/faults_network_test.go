@@ -15,13 +15,10 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// networkScenarios cut nodes off from each other and from the store.
+// networkScenarios cut several machines, single links or single ports. The fault table cuts one machine off.
 var networkScenarios = []scenario{
-	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority) }},
 	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(allIsolated, oneLinkCut) }},
-	{name: "network cut one way", run: func(tr *trial) { tr.runPartitions(inboundCut, outboundCut) }},
 	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut, allMessagesCut) }},
-	{name: "network cut from the store", run: func(tr *trial) { tr.runPartitions(storeCut, flapping) }},
 }
 
 // All nodes use the same ports, since each has its own address.
@@ -39,16 +36,10 @@ type partition struct {
 	members [clusterNodes]int
 	// available lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
 	available []int
-	times     int // how often to cut and heal; 0 means once
 }
 
 // Partitions that isolate a node isolate the third.
 var (
-	minority = partition{
-		what:    "the third node is cut off from both others",
-		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, bothWays) },
-		members: [...]int{2, 2, 1}, available: []int{0, 1},
-	}
 	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
@@ -61,20 +52,10 @@ var (
 		drops:     func(w *network) []drop { return w.between(0, []int{1}, allPorts, bothWays) },
 		available: []int{0, 1, 2},
 	}
-	inboundCut = partition{
-		what:    "the third node receives nothing from the others",
-		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, inbound) },
-		members: [...]int{2, 2, 1}, available: []int{0, 1},
-	}
-	outboundCut = partition{
-		what:    "the others receive nothing from the third node",
-		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts, outbound) },
-		members: [...]int{2, 2, 1}, available: []int{0, 1},
-	}
 	gossipCut = partition{
 		what:    "the third node's gossip is cut, messages pass",
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, bothWays) },
-		members: [...]int{2, 2, 1}, available: []int{0, 1},
+		members: [...]int{2, 2, 0}, available: []int{0, 1},
 	}
 	messagesCut = partition{
 		what:    "the third node's messages are cut, gossip passes",
@@ -87,16 +68,6 @@ var (
 			return slices.Concat(w.between(2, []int{0, 1}, messagePort, bothWays), w.between(0, []int{1}, messagePort, bothWays))
 		},
 		available: []int{0}, // the first of them serves alone
-	}
-	storeCut = partition{
-		what:      "the third node is cut off from Cassandra alone",
-		drops:     func(w *network) []drop { return w.fromStore(2) },
-		members:   [...]int{2, 2, 2},
-		available: []int{0, 1, 2},
-	}
-	flapping = partition{
-		what:  "the third node is cut off from both others for a moment, again and again",
-		drops: minority.drops, available: []int{0, 1}, times: 6,
 	}
 )
 
@@ -114,31 +85,29 @@ func (tr *trial) runPartitions(partitions ...partition) {
 // cut partitions the network and checks that the expected users can place. Then it heals the network and checks all users.
 func (tr *trial) cut(w *network, p partition) {
 	tr.t.Helper()
-	for range max(p.times, 1) {
-		endFault := tr.fault("%s", p.what)
-		w.cut(p.drops(w)...)
-		begin := time.Now()
-		tr.storm.awaitUsers(tr.usersOn(p.available))
-		placedAgain := time.Since(begin)
-		for i, n := range tr.cluster.nodes {
-			if p.members[i] > 0 {
-				tr.cluster.awaitMembers(n, p.members[i])
-			}
+	endFault := tr.fault("%s", p.what)
+	w.cut(p.drops(w)...)
+	begin := time.Now()
+	tr.storm.awaitUsers(tr.usersOn(p.available))
+	placedAgain := time.Since(begin)
+	for i, n := range tr.cluster.nodes {
+		if p.members[i] > 0 {
+			tr.cluster.awaitMembers(n, p.members[i])
 		}
-		seen := time.Since(begin)
-		tr.storm.awaitUsers(tr.usersOn(p.available)) // again, now that membership has settled
-		settled := time.Since(begin)
-		w.cut()
-		endFault()
-		healed := time.Now()
-		for _, n := range tr.cluster.nodes {
-			tr.cluster.awaitMembers(n, clusterNodes)
-		}
-		tr.storm.awaitEveryone()
-		round := func(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
-		tr.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
-			p.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
 	}
+	seen := time.Since(begin)
+	tr.storm.awaitUsers(tr.usersOn(p.available)) // again, now that membership has settled
+	settled := time.Since(begin)
+	w.cut()
+	endFault()
+	healed := time.Now()
+	for _, n := range tr.cluster.nodes {
+		tr.cluster.awaitMembers(n, clusterNodes)
+	}
+	tr.storm.awaitEveryone()
+	round := func(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
+	tr.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
+		p.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
 }
 
 // usersOn returns the users who place through some of the nodes.
@@ -188,14 +157,6 @@ func portMatches(port string) []string {
 	return matches
 }
 
-// fromStore returns rules that cut a node off from Cassandra. They match its port, because users connect from the same address.
-func (w *network) fromStore(node int) []drop {
-	return []drop{
-		{node, true, w.testAddress(), "-p tcp --sport " + w.storePort},
-		{node, false, w.testAddress(), "-p tcp --dport " + w.storePort},
-	}
-}
-
 // setup runs each node in its namespace, with keys. It starts another Cassandra, because the shared one advertises a loopback address.
 func (w *network) setup(t *testing.T) setup {
 	t.Helper()
@@ -207,7 +168,6 @@ func (w *network) setup(t *testing.T) setup {
 	}
 	t.Cleanup(func() { _ = server.Kill() })
 	store := server.Addr()
-	_, w.storePort, _ = net.SplitHostPort(store)
 	var join []string
 	for i := range w.nodes {
 		join = append(join, net.JoinHostPort(w.address(i), gossipPort))

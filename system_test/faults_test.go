@@ -18,17 +18,20 @@ import (
 
 // scenario is a sequence of faults on a cluster under load. Short ones run in `make test-processes`, all of them in `make system-test`.
 type scenario struct {
-	name  string
-	short bool
-	run   func(*trial)
+	name     string
+	short    bool
+	parallel bool // it mostly waits, so others may run at the same time
+	run      func(*trial)
 }
 
 // scenariosByPart has all scenarios, under the part of `make system-test` that runs them.
 var scenariosByPart = map[string][]scenario{
-	"processes": slices.Concat(ownerScenarios, processScenarios),
-	"network":   slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
-	"cassandra": storeScenarios,
-	"upgrades":  upgradeScenarios,
+	"processes":  slices.Concat(ownerScenarios, processScenarios),
+	"network":    slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
+	"cassandra":  storeScenarios,
+	"upgrades":   upgradeScenarios,
+	"table":      quickCells(),
+	"table-ring": ringCells(),
 }
 
 var (
@@ -44,6 +47,7 @@ var (
 type trial struct {
 	t            *testing.T
 	name         string
+	stores       *tableStores // shared by all trials
 	cluster      *testCluster
 	storm        *storm // set under mu by stormOn
 	began        time.Time
@@ -55,6 +59,8 @@ type trial struct {
 	checked bool
 	// bounded is whether the trial also checked queues and memory under load (I7); finish does not.
 	bounded bool
+	// figures is the trial's row in the fault table, if it has checked I10.
+	figures string
 }
 
 // faultNote is a fault and when it was, as time since the trial began.
@@ -118,14 +124,16 @@ func (tr *trial) note(format string, a ...any) {
 }
 
 // finish ends the trial. Every user must place again (I9), and every running node must agree with the answers that users got.
-func (tr *trial) finish() {
+func (tr *trial) finish() *journals {
 	tr.t.Helper()
 	if tr.stopResizing != nil {
 		tr.stopResizing()
 	}
 	tr.storm.awaitEveryone()
-	tr.checkLinearizable(tr.storm.finishOn(tr.cluster))
+	j := tr.storm.finishOn(tr.cluster)
+	tr.checkLinearizable(j)
 	tr.checked = true
+	return j
 }
 
 // checkAborted checks the journals of a trial that gave up, for example because a user was stuck. They often show the cause.
@@ -194,9 +202,14 @@ func TestFaults(t *testing.T) {
 	t.Parallel()
 	chosen := chooseScenarios(t)
 	report := newCampaignReport(t)
+	t.Cleanup(report.end)
+	stores := &tableStores{t: t}
 	for i, s := range chosen {
 		t.Run(s.name, func(t *testing.T) {
-			tr := &trial{t: t, name: s.name, began: time.Now()}
+			if s.parallel {
+				t.Parallel()
+			}
+			tr := &trial{t: t, name: s.name, stores: stores, began: time.Now()}
 			t.Logf("scenario %d of %d", i+1, len(chosen))
 			defer report.add(tr)
 			defer tr.progress()()
@@ -207,7 +220,6 @@ func TestFaults(t *testing.T) {
 			}
 		})
 	}
-	report.end()
 }
 
 func (tr *trial) must(err error) {

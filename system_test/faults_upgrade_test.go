@@ -64,10 +64,15 @@ const (
 
 var upgradeFlags = []string{"--width", "300", "--height", "250", "--cooldown", upgradeCooldown.String(), "--drain-notice", "500ms"}
 
+// releasesMu keeps tests from building the same release at once.
+var releasesMu sync.Mutex
+
 // releasedBinary returns the program of a release. It builds the commit that CHANGELOG.md names from git's history.
 // PLACED_SYSTEM_RELEASES may name a folder of built programs instead, such as placed-0.3.0.
 func releasedBinary(t *testing.T, version string) string {
 	t.Helper()
+	releasesMu.Lock()
+	defer releasesMu.Unlock()
 	program := filepath.Join(cmp.Or(os.Getenv("PLACED_SYSTEM_RELEASES"), binaries), "placed-"+version)
 	if _, err := os.Stat(program); err == nil {
 		return program

@@ -33,7 +33,7 @@ var mutants = []struct {
 	{"no-limits", "overload", []string{"I7"}},
 }
 
-var violatedInReport = regexp.MustCompile(`(I\d) \*\*violated\*\*`)
+var violatedInReport = regexp.MustCompile(`(I\d+) \*\*violated\*\*`)
 
 // TestMutants proves that the campaign can fail: each mutant has to be caught by an invariant, and the scenarios pass with
 // the same build when nothing is broken. Each runs in a process of its own, so that its failure is not this test's.

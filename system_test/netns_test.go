@@ -42,8 +42,6 @@ type network struct {
 	t      testing.TB
 	number int
 	nodes  int
-
-	storePort string // of Cassandra; set by setup
 }
 
 // newNetwork removes leftover networks and creates one for that many nodes. It is removed when the test ends.
@@ -95,6 +93,7 @@ func (w *network) build() {
 		command(w.t, "", "ip", inNamespace(namespace, "link", "set", device, "up")...)
 	}
 	plug("test", "", networkName(w.number), w.testAddress())
+	command(w.t, "", "ip", "address", "add", w.balancerAddress()+"/24", "dev", networkName(w.number))
 	for i := range w.nodes {
 		command(w.t, "", "ip", "netns", "add", w.namespace(i))
 		command(w.t, "", "ip", "-n", w.namespace(i), "link", "set", "lo", "up")
@@ -112,6 +111,9 @@ func inNamespace(namespace string, args ...string) []string {
 
 // testAddress is the address of the test itself.
 func (w *network) testAddress() string { return fmt.Sprintf("198.18.%d.1", w.number) }
+
+// balancerAddress is a second address of the test. So the test still reaches a node that is cut off from the balancer.
+func (w *network) balancerAddress() string { return fmt.Sprintf("198.18.%d.2", w.number) }
 
 // address returns a node's IP address.
 func (w *network) address(node int) string {

@@ -174,6 +174,12 @@ func (n *node) board() *wire.BoardBody {
 func (n *node) connect(options client.Options) *client.Session {
 	n.t.Helper()
 	options.Backoff, options.RetryAfter = quickBackoff, retryAfter
+	return n.connectAsGiven(options)
+}
+
+// connectAsGiven is connect without the tests' short timeouts.
+func (n *node) connectAsGiven(options client.Options) *client.Session {
+	n.t.Helper()
 	ctx, cancel := context.WithTimeout(n.t.Context(), dialTimeout)
 	defer cancel()
 	session, err := client.Dial(ctx, n.url, options)

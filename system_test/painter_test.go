@@ -43,6 +43,7 @@ func (u *painter) activity() string {
 
 func (s *storm) newUser(i int) *painter {
 	u := &painter{name: board.UserID(fmt.Sprintf("painter %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i))), mirror: i%8 == 0}
+	u.mirror = u.mirror || s.workload.likePages
 	if s.workload.names != nil {
 		u.name = s.workload.names[i]
 	}

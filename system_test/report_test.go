@@ -24,9 +24,12 @@ const progressEvery = 10 * time.Second
 // campaignReport writes a Markdown report to the file in PLACED_SYSTEM_REPORT, if that is set. It rewrites the file after each scenario,
 // so an interrupted campaign keeps its results.
 type campaignReport struct {
-	t       *testing.T
-	path    string
-	began   time.Time
+	t     *testing.T
+	path  string
+	began time.Time
+
+	mu      sync.Mutex // guards the fields below
+	cells   []string   // rows of the fault table
 	failed  int
 	skipped int
 	rows    []string // of the table of scenarios
@@ -38,10 +41,15 @@ func newCampaignReport(t *testing.T) *campaignReport {
 }
 
 // invariants are the promises of ARCHITECTURE.md that a trial checks.
-var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9"}
+var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"}
 
 // add records a finished trial.
 func (r *campaignReport) add(tr *trial) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if tr.figures != "" {
+		r.cells = append(r.cells, tr.figures)
+	}
 	outcome := "passed"
 	switch {
 	case tr.t.Failed():
@@ -103,12 +111,14 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
 		case !tr.checked:
 			all = append(all, i+" not checked")
-		case i == "I7" && !tr.bounded: // not checked
+		case i == "I7" && !tr.bounded, i == "I10" && tr.figures == "": // not checked
 		case !short:
 			all = append(all, i+" holds")
 		}
 	}
 	switch {
+	case len(all) == 0 && tr.figures != "":
+		return "I1 to I10 hold"
 	case len(all) == 0 && tr.bounded:
 		return "I1 to I9 hold"
 	case len(all) == 0:
@@ -142,7 +152,16 @@ func (r *campaignReport) write() {
 func (r *campaignReport) summary() string {
 	return fmt.Sprintf("%d scenarios in %v, %d failed, %d skipped.\n\n", len(r.rows), time.Since(r.began).Round(time.Second), r.failed, r.skipped) +
 		"| scenario | outcome | took | placements sent | accepted | unknown | faults | longest without an acceptance | invariants |\n" +
-		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n" + strings.Join(r.rows, "\n") + "\n"
+		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n" + strings.Join(r.rows, "\n") + "\n" +
+		r.faultTable()
+}
+
+// faultTable returns the measured times of the cells so far.
+func (r *campaignReport) faultTable() string {
+	if len(r.cells) == 0 {
+		return ""
+	}
+	return "\n" + figuresHeader + strings.Join(slices.Sorted(slices.Values(r.cells)), "\n") + "\n"
 }
 
 // end prints the summary.

@@ -46,6 +46,8 @@ type workload struct {
 	contested int
 	// impatient is the share of placements whose user goes on after impatientTimeout, with or without an answer.
 	impatient float64
+	// likePages gives every user a mirror, and the client's default timeouts. Otherwise, users retry much sooner.
+	likePages bool
 	// pause is how long a user waits after the cooldown has ended.
 	pause time.Duration
 	// answerTimeout limits the wait for the final answer to one placement, outages included. 0 means defaultAnswerTimeout.
@@ -121,6 +123,9 @@ func (s *storm) dial(o client.Options) *client.Session {
 	to := s.nodes[number%len(s.nodes)]
 	if onSettings := s.workload.onSettings; onSettings != nil {
 		o.Hooks.OnSettings = func(settings board.Settings) { onSettings(number, settings) }
+	}
+	if s.workload.likePages {
+		return to.connectAsGiven(o)
 	}
 	return to.connect(o)
 }

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -58,9 +59,11 @@ func (s *storm) finishOn(c *testCluster) *journals {
 		s.verify(n)
 	}
 	s.closeSessions()
+	var stopping sync.WaitGroup
 	for _, n := range nodes {
-		n.stop()
+		stopping.Go(n.stop)
 	}
+	stopping.Wait()
 	j := c.journals()
 	j.check(s.t, s.recorder, body)
 	if int(report.Placements) != len(j.placements) {

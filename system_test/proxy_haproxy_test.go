@@ -1,0 +1,99 @@
+//go:build integration && unix
+
+package system_test
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/internal/testkit/testport"
+)
+
+// balancerRise is how long HAProxy needs to take a node back.
+const balancerRise = 2 * time.Second
+
+// startHAProxy runs docs/proxy/haproxy.cfg for the given servers, and returns its address.
+// Without a file with a certificate and its key, HAProxy speaks plain HTTP.
+func startHAProxy(t *testing.T, certificate string, servers []string) (address string) {
+	t.Helper()
+	address = testport.System.Free(t)
+	bind := address
+	if certificate != "" {
+		bind += " ssl crt " + certificate
+	}
+	var list strings.Builder
+	for i, server := range servers {
+		fmt.Fprintf(&list, "\tserver node%d %s\n", i+1, server)
+	}
+	config := readFile(t, "../docs/proxy/haproxy.cfg")
+	for _, change := range [][2]string{
+		{"\tuser haproxy\n\tgroup haproxy\n", ""},
+		{"log /dev/log", "log stderr"},
+		{"maxconn 100000", "maxconn 400"},
+		{":443 ssl crt /etc/ssl/placed/board.pem", bind},
+		{"\tserver node1 10.0.0.1:8080\n\tserver node2 10.0.0.2:8080\n\tserver node3 10.0.0.3:8080\n", list.String()},
+	} {
+		if !strings.Contains(config, change[0]) {
+			t.Fatalf("haproxy.cfg lacks %q", change[0])
+		}
+		config = strings.ReplaceAll(config, change[0], change[1])
+	}
+	file := filepath.Join(t.TempDir(), "haproxy.cfg")
+	writeFile(t, file, config)
+	startProgram(t, "haproxy", "-db", "-f", file)
+	return address
+}
+
+// TestHAProxy checks that websockets and the event stream pass, that a client cannot choose its address, and that a
+// node that stops moves its sessions itself.
+func TestHAProxy(t *testing.T) {
+	t.Parallel()
+	flags := []string{"--trusted-proxies=127.0.0.1", "--drain-notice=2s"}
+	o := startOwner(t, append(flags, "--cooldown=0s")...)
+	edge := o.startEdge(flags...)
+	pair := testcert.Written(t, t.TempDir())
+	certificate := filepath.Join(t.TempDir(), "board.pem")
+	writeFile(t, certificate, readFile(t, pair.CertFile)+readFile(t, pair.KeyFile))
+	balancer := &node{t: t, url: "https://" + startHAProxy(t, certificate, []string{hostOf(o.url), hostOf(edge.url)})}
+	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
+	transport := &http.Transport{TLSClientConfig: pair.Trust(), DialContext: dialer.DialContext}
+	t.Cleanup(transport.CloseIdleConnections)
+	visitor := &http.Client{Timeout: proxyTimeout, Transport: transport}
+	eventually(t, proxyTimeout, "HAProxy to serve", func() bool {
+		result, err := tryRequest(t.Context(), visitor, "GET", balancer.url+"/readyz", "")
+		return err == nil && result.status == http.StatusOK
+	})
+
+	var viewer *client.Session
+	eventually(t, proxyTimeout, "a session on the edge", func() bool {
+		<-time.After(scrapePause)
+		viewer = balancer.connect(client.Options{Whole: true, Mirror: true, TLS: pair.Trust()})
+		return fmt.Sprintf("%016x", viewer.Hello().Incarnation) == edge.status().Incarnation
+	})
+	edge.stop()
+	at := board.Point{X: 7, Y: 9}
+	if _, err := balancer.connect(client.Options{Name: "ann", TLS: pair.Trust()}).Place(t.Context(), at, 5); err != nil {
+		t.Fatal(err)
+	}
+	awaitTile(t, viewer, at, 5)
+	if stats := viewer.Stats(); stats.Connects != 2 {
+		t.Errorf("the viewer must have moved once: %+v", stats)
+	}
+
+	checkStreamThrough(t, o.node, balancer.url, visitor)
+	page := mustRequest(t, visitor, "GET", balancer.url+"/", "", "Sec-Fetch-Dest: document", "X-Forwarded-For: 192.0.2.1")
+	if cookie := page.header.Get("Set-Cookie"); !strings.Contains(cookie, "; Secure") {
+		t.Errorf("the page's cookie is not for TLS only: %d %q", page.status, cookie)
+	}
+	if ignored := o.metrics()[`placed_forwarded_requests_total{result="claimed"}`]; ignored != 1 {
+		t.Errorf("the node has ignored %v forged addresses, want 1", ignored)
+	}
+}
