@@ -23,6 +23,7 @@ const (
 	opSnapshots   = "snapshots"
 	opSnapshot    = "snapshot"
 	opPutSnapshot = "put_snapshot"
+	opRoster      = "roster"
 )
 
 // Values of the label outcome. For commit and create, all but applied and refused mean that the result is unknown.
@@ -40,6 +41,7 @@ const (
 var (
 	opLabels = []string{
 		opCommit, opCreate, opMeta, opHead, opRow, opRows, opJournal, opBlocks, opTouchBlock, opSnapshots, opSnapshot, opPutSnapshot,
+		opRoster,
 	}
 	failureLabels = []string{outcomeTimeout, outcomeUnavailable, outcomeConnection, outcomeCancelled, outcomeFailed}
 )

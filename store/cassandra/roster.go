@@ -1,0 +1,46 @@
+package cassandra
+
+import (
+	"bytes"
+	"context"
+	"hash/crc32"
+	"slices"
+)
+
+// The roster is a partition of the table snapshots, under a number that no block has. A table of its own would need a
+// change of the schema, which a node may lack the rights for. Older releases never read this partition.
+//
+// A row's slot is a hash of the node's address. Its data is the address, a line break, and the entry.
+const (
+	rosterBlock = -1
+
+	rosterWrite = "UPDATE KEYSPACE.snapshots USING TTL 60 SET data = ? WHERE block = ? AND slot = ?"
+	rosterRead  = "SELECT data FROM KEYSPACE.snapshots WHERE block = ?"
+)
+
+var rosterSeparator = []byte("\n")
+
+// PutRosterEntry implements store.Roster.
+func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte) error {
+	slot := int32(crc32.Checksum([]byte(address), castagnoli))
+	data := slices.Concat([]byte(address), rosterSeparator, entry)
+	return s.request(ctx, opRoster, "write to the roster", func() error {
+		return s.query(ctx, rosterWrite, data, rosterBlock, slot).Exec()
+	})
+}
+
+// RosterEntries implements store.Roster.
+func (s *Store) RosterEntries(ctx context.Context) (map[string][]byte, error) {
+	entries := map[string][]byte{}
+	err := s.request(ctx, opRoster, "read the roster", func() error {
+		rows := s.query(ctx, rosterRead, rosterBlock).Consistency(s.quorum()).Iter()
+		var data []byte
+		for rows.Scan(&data) {
+			if address, entry, _ := bytes.Cut(data, rosterSeparator); len(entry) > 0 {
+				entries[string(address)] = bytes.Clone(entry)
+			}
+		}
+		return rows.Close()
+	})
+	return entries, err
+}
