@@ -149,6 +149,8 @@ func (m *member) Serve(on bool) {
 	m.net.announceView()
 }
 
+func (*member) Refused() []RefusedNode { return nil }
+
 // kill stops a node abruptly. The others notice after a while.
 func (m *member) kill() {
 	m.net.locked(func() { m.dead = true })

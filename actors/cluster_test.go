@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/internal/fitness"
 	"github.com/placed-board/placed/actors/internal/membership"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
@@ -276,7 +277,7 @@ func TestStoreFailsForOneNode(t *testing.T) {
 			return addresses
 		}
 		expect := func(what, want string) {
-			<-time.After((membership.StoreGraceMs + membership.HealthEveryMs + 3*membership.StatusEveryMs) * time.Millisecond)
+			<-time.After((fitness.StoreGraceMs + membership.HealthEveryMs + 3*membership.StatusEveryMs) * time.Millisecond)
 			if got := serving(); got != want {
 				t.Errorf("%s: %q serve, want %q", what, got, want)
 			}

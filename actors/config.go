@@ -23,6 +23,8 @@ type (
 	Network = node.Network
 	// Peer is a member of the cluster.
 	Peer = node.Peer
+	// RefusedNode is a node that could not become a member.
+	RefusedNode = node.RefusedNode
 	// Clock is where the actors get the time from.
 	Clock = node.Clock
 	// Role says which shards and regions a node may own.
@@ -40,9 +42,10 @@ const (
 type Config struct {
 	Node             Node
 	Store            store.Store
-	Network          Network // nil: no other nodes
-	Role             Role    // what this node may own in a cluster
-	Clock            Clock   // if nil, the machine's clock
+	Roster           store.Roster // nil: the store has none
+	Network          Network      // nil: no other nodes
+	Role             Role         // what this node may own in a cluster
+	Clock            Clock        // if nil, the machine's clock
 	Logger           *slog.Logger
 	Metrics          prometheus.Registerer
 	Version          string // the program's version, shown in the status

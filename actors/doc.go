@@ -21,6 +21,7 @@
 //	node        what all parts share: identity, clock, environment, metrics, and what the actors report
 //	storeio     calls the store in the background
 //	router      delivers messages to actors on any node
+//	fitness     decides what a faulty node leaves to the others
 //	membership  the other nodes, this node's health, and handovers: [Member]
 //	query       public reads: [Reader]
 //	ops         settings, bans, rollbacks and status: [Operator]

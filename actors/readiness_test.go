@@ -20,7 +20,10 @@ func TestReadyMetrics(t *testing.T) {
 	data := mem.NewData()
 	withNode(t, mem.NewShared(data), nil, func(n *testNode) {
 		allZero := map[string]float64{}
-		for _, reason := range []string{"blocks", "shards", "store", "space", "leapt", "clock", "store_here", "cut", "stranger", "draining"} {
+		for _, reason := range []string{
+			"blocks", "shards", "store", "space", "leapt", "clock", "store_here", "cut", "stranger", "slow", "unstable",
+			"draining",
+		} {
 			allZero[reason] = 0
 		}
 		want := func(what string, ready float64, reasons ...string) {

@@ -31,7 +31,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("settings").Inc()
 	case settings.Tick:
-		if trusted && a.node.Role != node.RoleEdge { // edges never run planned changes
+		if trusted && a.health.MayPlan() && a.node.Role != node.RoleEdge { // edges never run planned changes
 			a.execute(ctx, a.core.Receive(wallMs, m))
 		}
 	case settings.Message:

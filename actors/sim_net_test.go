@@ -75,6 +75,9 @@ func (n *simNode) Serve(on bool) {
 	n.w.gossip(n)
 }
 
+// Refused implements Network.
+func (*simNode) Refused() []RefusedNode { return nil }
+
 func (n *simNode) identity() cluster.Identity {
 	return cluster.Identity{Board: simBoard, Protocol: envelope.Version, Address: n.node.Address, Incarnation: n.node.Incarnation}
 }

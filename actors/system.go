@@ -80,7 +80,7 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 	n := &node.State{
 		Self: config.Node, Role: config.Role, Version: config.Version, Store: config.Store, Network: config.Network, Env: env,
 		Clock: node.NewGuardedClock(config.Clock), Log: config.Logger, Metrics: metrics, Ctx: ctx,
-		Subscribers: make(node.SubscriberCounters, config.SubscriberActors), Commit: config.Commit,
+		Subscribers: make(node.SubscriberCounters, config.SubscriberActors), Commit: config.Commit, Roster: config.Roster,
 	}
 	calls := storeio.New(n, config.CrashPoint)
 	r := router.New(n)
@@ -90,7 +90,7 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 	return &System{
 		Sessions: &Sessions{node: n, router: r, reader: reader},
 		Reader:   reader,
-		Operator: ops.NewOperator(n, r, peers, reader),
+		Operator: ops.NewOperator(n, r, peers, health, reader),
 		Member:   membership.NewMember(n, r, calls, peers, health),
 		shells: &shells{
 			node: n, router: r, store: calls, health: health, crash: config.CrashPoint, paceAboveViewers: config.PaceAboveViewers, active: newActivities(),

@@ -217,8 +217,9 @@ func (a *stageActor) Poison(pid *actor.PID) {
 // stageNetwork is the Network of a node. It loses nothing.
 type stageNetwork struct{ n *stageNode }
 
-func (s stageNetwork) Owner(string) string { return s.n.owner }
-func (stageNetwork) Serve(bool)            {}
+func (s stageNetwork) Owner(string) string  { return s.n.owner }
+func (stageNetwork) Refused() []RefusedNode { return nil }
+func (stageNetwork) Serve(bool)             {}
 
 func (s stageNetwork) Peers() (peers []Peer) {
 	for _, n := range s.n.running() {

@@ -81,8 +81,13 @@ type Services struct {
 // Open starts all services. ctx bounds only the start.
 func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s := &Services{Workers: worker.NewGroup(cfg.Log, cfg.Metrics), Warnings: newWarnings(&cfg), Delays: newRegionDelays(&cfg)}
+	peopleConfig := s.peopleConfig(&cfg)
+	if cfg.Cluster != nil { // the services put the machine's time into what they store (I10)
+		cfg.Store = store.GuardCommits(cfg.Store, cfg.Reader.CheckWrite)
+		peopleConfig.Store = store.GuardCommits(peopleConfig.Store, cfg.Reader.CheckWrite)
+	}
 	var err error
-	if s.People, err = people.Open(ctx, s.peopleConfig(&cfg)); err != nil {
+	if s.People, err = people.Open(ctx, peopleConfig); err != nil {
 		return nil, err
 	}
 	s.Networks = networks.Open(ctx, networks.Config{

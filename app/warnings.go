@@ -18,7 +18,7 @@ const (
 	warningsKeptFor = 10 * time.Second
 )
 
-// Warnings lets every node show the warnings of all nodes, because hosts and operators usually look at only one.
+// Warnings lets every node show the warnings and local faults of all nodes, because people usually look at only one.
 // For the same reason, it tells the edges how current their owner's backup is.
 type Warnings struct {
 	address string // of this node
@@ -31,6 +31,7 @@ type Warnings struct {
 type warningsReport struct {
 	Address  string              `json:"address"`
 	Warnings []string            `json:"warnings"`
+	Faults   []board.Fault       `json:"faults,omitempty"`
 	Backup   *board.BackupStatus `json:"backup,omitempty"`
 }
 
@@ -46,15 +47,17 @@ func newWarnings(cfg *Config) *Warnings {
 
 // collect runs on the jobs node. It keeps a report, and returns the recent ones that say something, sorted by address.
 func (w *Warnings) collect(_ context.Context, report warningsReport) ([]warningsReport, error) {
-	saysNothing := func(r warningsReport) bool { return len(r.Warnings) == 0 && r.Backup == nil }
+	saysNothing := func(r warningsReport) bool { return len(r.Warnings)+len(r.Faults) == 0 && r.Backup == nil }
 	return slices.DeleteFunc(w.reports.add(report.Address, report), saysNothing), nil
 }
 
-// Worker returns the work of exchanging warnings with the other nodes. own and backup describe this node.
-func (w *Warnings) Worker(own func() []string, backup func() *board.BackupStatus) worker.Worker {
+// Worker returns the work of exchanging warnings with the other nodes. The functions describe this node.
+func (w *Warnings) Worker(
+	own func() []string, faults func() []board.Fault, backup func() *board.BackupStatus,
+) worker.Worker {
 	return worker.Worker{Name: "shared-warnings", Every: shareWarningsEvery, Round: func(ctx context.Context) error {
 		// The jobs node may be down, or run an older release. The status reports both, and then has only this node's warnings.
-		all, _ := w.share(ctx, warningsReport{Address: w.address, Warnings: own(), Backup: backup()})
+		all, _ := w.share(ctx, warningsReport{Address: w.address, Warnings: own(), Faults: faults(), Backup: backup()})
 		w.all.Store(&all)
 		return nil
 	}}
@@ -72,6 +75,16 @@ func (w *Warnings) OfOthers(own []string) (others []string) {
 		}
 	}
 	return others
+}
+
+// FaultsOfOthers returns the local faults that the other nodes have reported.
+func (w *Warnings) FaultsOfOthers() (faults []board.Fault) {
+	for _, report := range *w.all.Load() {
+		if report.Address != w.address {
+			faults = append(faults, report.Faults...)
+		}
+	}
+	return faults
 }
 
 // Backup returns the state of the continuous backup that some node has reported, or nil.

@@ -19,7 +19,7 @@ func TestSharedWarnings(t *testing.T) {
 		check := func(want ...string) {
 			t.Helper()
 			own, backup := func() []string { return []string{"disk", "ended"} }, func() *board.BackupStatus { return nil }
-			_ = w.Worker(own, backup).Round(t.Context())
+			_ = w.Worker(own, func() []board.Fault { return nil }, backup).Round(t.Context())
 			if got := w.OfOthers([]string{"disk"}); !slices.Equal(got, want) {
 				t.Errorf("got %q, want %q", got, want)
 			}

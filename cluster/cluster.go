@@ -32,6 +32,7 @@ type Cluster struct {
 	dropLogs       map[string]*rateLimitedLog // by reason; never changed
 	refusalLogs    map[string]*rateLimitedLog // by stage; never changed
 	joinLog        rateLimitedLog             // for failed joins
+	refusals       refusals
 	ctx            context.Context
 	stop           context.CancelFunc
 	running        sync.WaitGroup
@@ -121,7 +122,7 @@ func (c *Cluster) ownState() State {
 	switch {
 	case s != Draining && c.config.EdgeOf != "":
 		return Edge
-	case s == Serving && c.isolated.Load():
+	case s != Draining && c.isolated.Load():
 		return Isolated
 	}
 	return s
@@ -209,14 +210,20 @@ func (c *Cluster) updateView() {
 	c.linksMu.Unlock()
 	c.reroute()
 	c.packetWriter.viewChanged(v)
-	c.reportView(v)
+	c.reportView(old, v)
 	if c.config.Changed != nil {
 		c.config.Changed(v)
 	}
 }
 
 // reportView logs a new view and updates its metrics.
-func (c *Cluster) reportView(v *View) {
+func (c *Cluster) reportView(old, v *View) {
+	for _, before := range old.Members {
+		now := v.Member(before.Address)
+		if before.State != Draining && (now == nil || now.Incarnation != before.Incarnation) {
+			c.metrics.lost.Inc()
+		}
+	}
 	c.metrics.views.Inc()
 	counts := map[State]int{}
 	for i := range v.Members {

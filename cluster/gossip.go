@@ -175,11 +175,15 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error { return d.c.checkMember
 
 // NotifyMerge implements memberlist.MergeDelegate: a join that would mix two boards is refused on both sides.
 func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
-	for _, n := range nodes {
-		if n.State == memberlist.StateDead || n.State == memberlist.StateLeft {
-			continue
+	alive := slices.DeleteFunc(slices.Clone(nodes), func(n *memberlist.Node) bool {
+		return n.State == memberlist.StateDead || n.State == memberlist.StateLeft
+	})
+	for _, n := range alive {
+		err := d.c.checkMember(n)
+		if isIncompatible(err) {
+			d.c.refusals.add(n.Address(), err, len(alive))
 		}
-		if err := d.c.checkMember(n); err != nil {
+		if err != nil {
 			return err
 		}
 	}

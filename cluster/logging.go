@@ -26,10 +26,13 @@ var suspicionSteps = []struct{ label, prefix string }{
 	{"dead", "[INFO] memberlist: Marking "},
 }
 
+// joinWithWrongKey begins memberlist's log line about a node that tries to join with another key.
+const joinWithWrongKey = "[ERR] memberlist: failed to receive: no installed keys could decrypt the message"
+
 // wrongKeyPrefixes are the prefixes of memberlist's log lines about gossip with a wrong key or none. The rest of the line names the sender.
 var wrongKeyPrefixes = []string{
 	"[ERR] memberlist: Decrypt packet failed: ",
-	"[ERR] memberlist: failed to receive: no installed keys could decrypt the message",
+	joinWithWrongKey,
 	"[ERR] memberlist: failed to receive: encryption is configured but remote state is not encrypted",
 	"[ERR] memberlist: failed to receive: remote state is encrypted and encryption is not configured",
 }
@@ -53,6 +56,9 @@ func (g *gossipLog) Write(line []byte) (int, error) {
 		if strings.HasPrefix(text, step.prefix) {
 			c.metrics.suspicions.WithLabelValues(step.label).Inc()
 		}
+	}
+	if rest, ok := strings.CutPrefix(text, joinWithWrongKey); ok {
+		c.refusals.add(strings.TrimPrefix(rest, " from="), ErrOtherSecret, 0)
 	}
 	for _, prefix := range wrongKeyPrefixes {
 		if rest, ok := strings.CutPrefix(text, prefix); ok {

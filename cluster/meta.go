@@ -11,7 +11,7 @@ type State uint8
 
 // States of a member.
 const (
-	Joining  State = iota // started, not serving yet
+	Joining  State = iota // owns nothing: it has just started, or is faulty
 	Serving               // owns a share of the keys
 	Draining              // hands over its keys before it leaves
 	Isolated              // cut off: owns nothing, because it reaches too few of the others

@@ -31,6 +31,7 @@ type metrics struct {
 	received     prometheus.Counter
 	views        prometheus.Counter
 	pauses       prometheus.Counter
+	lost         prometheus.Counter
 	gone         prometheus.Counter
 	suspicions   *prometheus.CounterVec
 	relayed      prometheus.Counter
@@ -60,6 +61,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		received:     counter("placed_cluster_received_messages_total", "Messages received from other nodes."),
 		views:        counter("placed_cluster_view_changes_total", "Changes of the view of the members."),
 		pauses:       counter("placed_cluster_pauses_total", "Pauses of this process that were detected."),
+		lost:         counter("placed_cluster_lost_members_total", "Members that vanished without announcing it."),
 		gone:         counter("placed_cluster_gone_total", "Members whose process was found gone by a refused connection, before gossip."),
 		suspicions: register.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cluster_suspicions_total", Help: "Steps of gossip's suspicion: this node suspected a member, refuted a suspicion of itself, or declared a suspect dead.",

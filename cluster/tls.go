@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
+	"strings"
 
 	"google.golang.org/grpc/credentials"
 )
@@ -46,6 +47,9 @@ func (c *countedCredentials) ServerHandshake(conn net.Conn) (net.Conn, credentia
 	secured, info, err := c.TransportCredentials.ServerHandshake(conn)
 	if err != nil {
 		c.cluster.reportOutsider("handshake", fmt.Errorf("%v: %w", conn.RemoteAddr(), err))
+	}
+	if err != nil && strings.Contains(err.Error(), "tls: bad certificate") { // a node checks our certificate first
+		c.cluster.refusals.add(conn.RemoteAddr().String(), ErrOtherSecret, 0)
 	}
 	return secured, info, err
 }

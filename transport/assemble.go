@@ -35,6 +35,7 @@ func (s *Server) assemble() error {
 	}
 	s.assemblePlaying()
 	s.assembleAdmin()
+	set.Add(statusMetrics{s})
 	if err := set.Err(); err != nil {
 		return fmt.Errorf("transport: register metrics: %w", err)
 	}
@@ -45,7 +46,9 @@ func (s *Server) assemble() error {
 func (s *Server) assembleListening(set *counters.Set) (err error) {
 	cfg, deps := &s.cfg, &s.deps
 	s.metrics = newMetrics(set)
-	s.health = &health{readiness: deps.Board.Readiness, othersServe: deps.ClusterInfo.OthersServe}
+	s.health = &health{
+		readiness: deps.Board.Readiness, othersServe: deps.ClusterInfo.OthersServe, duties: deps.Board.Duties,
+	}
 	s.problems = problem.NewWriter(s.log, set)
 	s.problems.Home = s.homeLink
 	s.clients = limit.NewClients(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
@@ -140,7 +143,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Clients: s.clients,
 		Metrics: set,
 	})
-	s.events = &eventStream{streams: s.streams, clients: s.clients, access: s.access}
+	s.events = &eventStream{streams: s.streams, clients: s.clients, access: s.access, duties: deps.Board.Duties}
 }
 
 func limitConfig(cfg *Config) limit.Config {

@@ -191,7 +191,7 @@ func (s *Server) assembleAdmin() {
 	s.adminAPI = admin.New(admin.Deps{
 		Operations:     deps.Admin,
 		Board:          deps.Board,
-		ClusterInfo:    deps.ClusterInfo,
+		ClusterInfo:    completeClusterInfo{deps.ClusterInfo, s},
 		Maintenance:    deps.Maintenance,
 		Exporter:       deps.Exporter,
 		Registry:       deps.Names,

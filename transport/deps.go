@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
@@ -42,6 +43,8 @@ type BoardReader interface {
 	Online() int
 	// Readiness tells whether the node serves placements, and if not why.
 	Readiness() board.Readiness
+	// Duties returns what the node may do now.
+	Duties() duty.Set
 }
 
 // Archive has the finished events and their atlases (package archive/site).
@@ -102,6 +105,10 @@ type Deps struct {
 	Warnings func() []string
 	// OtherWarnings returns the warnings of the other nodes, apart from those in own.
 	OtherWarnings func(own []string) []string
+	// LocalFaults returns the faults that only this node may see, apart from those that the server itself finds.
+	LocalFaults func() []board.Fault
+	// OtherFaults returns the local faults of the other nodes.
+	OtherFaults func() []board.Fault
 	// Backup returns the state of the board's continuous backup, or nil if it has none.
 	Backup func() *board.BackupStatus
 	// ParsePalette reads the colours in a file that a host has sent. Without it, such files are refused.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/picture"
@@ -19,6 +20,7 @@ type eventStream struct {
 	streams *stream.Server
 	clients *limit.Clients
 	access  *access
+	duties  func() duty.Set
 }
 
 // getEvents answers GET /api/v1/events with placements as server-sent events.
@@ -32,7 +34,9 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	signedOut := e.access.signedOutCheck(r)
-	request.Refused = func() bool { return e.access.private() && signedOut(time.Now()) }
+	request.Refused = func() bool {
+		return e.access.private() && signedOut(time.Now()) || !e.duties().Has(duty.ShowRecords)
+	}
 	return e.streams.Serve(w, r, request)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/operate"
@@ -25,6 +26,8 @@ type operations interface {
 
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
+	lostDuties atomic.Uint32 // a duty.Set
+
 	operations
 	operate.ClusterInfo
 
@@ -303,6 +306,8 @@ func (f *fakeSystem) Online() int                { return 17 }
 func (f *fakeSystem) ShareWatchers(func() int)   {}
 func (f *fakeSystem) OtherWatchers() int         { return 0 }
 func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
+
+func (f *fakeSystem) Duties() duty.Set { return duty.All &^ duty.Set(f.lostDuties.Load()) }
 
 // state returns counts that tell whether anything reached the board.
 func (f *fakeSystem) state() (received, placed int) {

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 )
@@ -14,7 +15,9 @@ import (
 type health struct {
 	readiness   func() board.Readiness // of the actors
 	othersServe func() bool            // reports whether another node can take placements
+	duties      func() duty.Set
 	draining    atomic.Bool
+	balancer    balancerWatch
 }
 
 // getLivez answers GET /livez. It succeeds while the process runs.
@@ -23,8 +26,11 @@ func getLivez(w http.ResponseWriter, _ *http.Request) error {
 }
 
 // getReadyz answers GET /readyz: 200 while the node serves placements and is not draining, else 503 with the reasons.
-func (h *health) getReadyz(w http.ResponseWriter, _ *http.Request) error {
+func (h *health) getReadyz(w http.ResponseWriter, r *http.Request) error {
 	readiness := h.withDraining(h.readiness())
+	if r.URL.Query().Get("for") == "balancer" {
+		return h.answerBalancer(w, readiness)
+	}
 	status := http.StatusOK
 	if !readiness.Ready {
 		status = http.StatusServiceUnavailable
@@ -55,6 +61,9 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status.Warnings = append([]string{}, s.Warnings()...) // clients expect a list, never null
 	if s.deps.OtherWarnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.OtherWarnings(status.Warnings)...)
+	}
+	for _, fault := range s.cluster(ctx).Faults {
+		status.Warnings = append(status.Warnings, fault.String())
 	}
 	if s.deps.Backup != nil {
 		status.Backup = s.deps.Backup()

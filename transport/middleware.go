@@ -82,6 +82,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, r, err)
 		return
 	}
+	if err := s.checkDuty(r); err != nil {
+		s.refuse(w, r, err)
+		return
+	}
 	s.dispatch(w, r)
 }
 

@@ -52,6 +52,7 @@ func (s *Server) Run(ctx context.Context) error {
 	stopWorkers := s.deps.Workers.StartAll(
 		s.sessions.GroupsWorker(),
 		strangersWorker(s.access, s.sessions),
+		dutiesWorker(s.deps.Board.Duties, s.sessions),
 		s.past.Worker(s.admission.overloaded),
 	)
 	defer stopWorkers()

@@ -316,7 +316,7 @@ func (d *reader) images() any {
 
 func (d *reader) node() any {
 	m := NodeStatus{SettingsVersion: d.uint(), WallMs: d.int(), Full: d.flag()}
-	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.PendingPlacements} {
+	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.Condition} {
 		*n = int(d.upTo(1 << 32))
 	}
 	m.Ready = d.flag()

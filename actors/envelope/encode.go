@@ -284,7 +284,7 @@ func (e *writer) node(m *NodeStatus) {
 	e.uint(m.SettingsVersion)
 	e.int(m.WallMs)
 	e.flag(m.Full)
-	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.PendingPlacements} {
+	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.Condition} {
 		e.count(n)
 	}
 	e.flag(m.Ready)

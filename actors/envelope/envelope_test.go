@@ -74,7 +74,7 @@ func envelopeCases() map[string]any {
 		"pull":     region.PullBlock{Block: tile.Block(), From: "h:1"},
 		"watchers": WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
-			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, PendingPlacements: 10,
+			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
 			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, PendingWithOldSettings: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
 		},
 		"tile asked": TileRequest{At: tile, To: ref},

@@ -20,18 +20,18 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
 // NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type NodeStatus struct {
-	SettingsVersion   uint64
-	WallMs            int64 // the sender's wall clock, in Unix milliseconds
-	Full              bool  // false: only SettingsVersion and Blocks are set
-	Online            int
-	Sessions          int
-	Regions           int
-	BlocksLoaded      int
-	Users             int
-	PendingPlacements int // part of the format, but neither set nor read
-	Ready             bool
-	Shards            []ShardStatus     // the shards that the sender owns
-	Blocks            []feed.BlockCount // placement counts of blocks that the sender owns
+	SettingsVersion uint64
+	WallMs          int64 // the sender's wall clock, in Unix milliseconds
+	Full            bool  // false: only SettingsVersion and Blocks are set
+	Online          int
+	Sessions        int
+	Regions         int
+	BlocksLoaded    int
+	Users           int
+	Condition       int // a fitness.Condition. Nodes up to 0.5.0 send 0, and ignore it
+	Ready           bool
+	Shards          []ShardStatus     // the shards that the sender owns
+	Blocks          []feed.BlockCount // placement counts of blocks that the sender owns
 }
 
 // WatcherShare is the sender's share of the pages that poll. It accompanies each full NodeStatus, unless it is 0.

@@ -35,7 +35,7 @@ type VersionsRead struct {
 // NewerExists says that a version exists, made on another node. From: another node, or an owner's head.
 type NewerExists struct{ Version uint64 }
 
-// Tick reports that time has passed. Planned changes that are due are made. From: the node's timer, while the clock is trusted.
+// Tick reports that time has passed. Planned changes that are due are made. From: the node's timer, while the node may plan.
 type Tick struct{}
 
 func (Tick) settingsMessage()         {}

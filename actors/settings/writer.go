@@ -24,7 +24,7 @@ type Writer struct {
 	inDoubt     bool                 // the commit of w.sealed got a conflict; the journal will show whether an earlier attempt was applied
 	waiting     []Change             // operators' changes, oldest first
 	planned     *board.PlanStep      // the planned change in flight. If it is nil, a commit in flight is for waiting[0]
-	nowMs       int64                // the time of the last Tick; ticks come only while the clock is trusted
+	nowMs       int64                // the time of the last Tick; ticks come only while the node may plan
 	reading     bool                 // ReadVersions has no answer yet
 	checkedBase uint64               // the last unknown Change.Base that we looked for in the store, so that we look only once
 	out         []Effect

@@ -26,7 +26,7 @@ var folderImports = map[string][]string{
 
 	// The parts of a node. transport, actors and cluster never import each other.
 	"transport":  {"docs", "moderation", "people", "internal", "wire", "board"},
-	"actors":     {"history", "store", "wire", "board"},
+	"actors":     {"history", "internal", "store", "wire", "board"},
 	"cluster":    {"internal"},
 	"archive":    {"history", "internal", "store", "board"},
 	"moderation": {"people", "internal", "board"},
@@ -54,7 +54,7 @@ var coreImports = map[string][]string{
 }
 
 // nodeLayers has the packages in actors/internal/. Each may import the cores and the packages after it, but not actors itself.
-var nodeLayers = []string{"ops", "query", "membership", "router", "storeio", "node", "coretest"}
+var nodeLayers = []string{"ops", "query", "membership", "fitness", "router", "storeio", "node", "coretest"}
 
 // commandImports has the packages below cmd/placed/internal/. For their other imports, see the row "cmd" of folderImports.
 var commandImports = map[string][]string{

@@ -97,10 +97,15 @@ func (s *Server) Drain(ctx context.Context) {
 		}
 	}
 	waitFor(ctx, s.cfg.DrainMove, gone)
-	for _, session := range s.sessionList() {
-		session.Close(wire.CloseRestart, "this server is going down")
-	}
+	s.SendAway("this server is going down")
 	waitFor(ctx, 2*s.cfg.Linger, gone)
+}
+
+// SendAway closes all sessions with wire.CloseRestart, so that their clients connect to another node.
+func (s *Server) SendAway(reason string) {
+	for _, session := range s.sessionList() {
+		session.Close(wire.CloseRestart, reason)
+	}
 }
 
 // waitFor returns after d, when done closes, or when ctx ends.

@@ -16,7 +16,7 @@ import (
 
 const (
 	// joinTimeoutMs is how long a starting node waits for the other nodes' clocks. It checks every joinPollMs.
-	joinTimeoutMs = 3000
+	joinTimeoutMs = rosterStaleMs
 	joinPollMs    = 50
 	// blockTimeoutMs is how long a node that starts waits for a block's owner before it reads the block itself.
 	blockTimeoutMs = 3000
@@ -44,7 +44,7 @@ func NewMember(n *node.State, r *router.Router, calls *storeio.Calls, peers *Pee
 }
 
 // Join lets this node own shards and regions in its cluster. It first compares its clock with the other nodes, for at most joinTimeoutMs.
-// With a fast clock it would end cooldowns too early.
+// With a fast clock it would end cooldowns and run plans too early.
 func (m *Member) Join() {
 	m.joining.Go(func() {
 		node.Offer(m.statusDue, struct{}{}) // the others answer with their status
@@ -53,19 +53,31 @@ func (m *Member) Join() {
 				return
 			}
 		}
-		m.health.updateServing()
 		m.health.joined.Store(true)
-		m.health.announceServing()
+		m.health.decide()
+		m.health.announce()
 	})
 }
 
-// knowsPeerClocks reports whether enough members have sent their status to tell whose clock is wrong. It is also true if the cluster is too small
-// to tell.
+// knowsPeerClocks reports whether enough members have sent their status to tell whose clock is wrong, or all have.
+// A node that starts alone may soon be found by others, so it consults the roster.
 func (m *Member) knowsPeerClocks() bool {
 	known := 0
 	m.peers.Each(func(string, *PeerStatus) { known++ })
-	return m.node.Role != node.RolePeer || known > 1 || len(m.node.Network.Peers()) < 3
+	others := len(m.node.Network.Peers()) - 1
+	switch {
+	case m.node.Role == node.RoleOwnerWithEdges:
+		return true
+	case others == 0:
+		return !m.health.contact.othersMayRun()
+	case m.node.Role == node.RoleEdge:
+		return known > 0
+	}
+	return known >= min(others, 2)
 }
+
+// Draining reports whether the node is about to stop.
+func (m *Member) Draining() bool { return m.node.Draining.Load() }
 
 // AwaitJoin waits until the work of Join is done, or has ended because the node stops.
 func (m *Member) AwaitJoin() { m.joining.Wait() }
@@ -80,8 +92,7 @@ func (m *Member) ViewChanged() {
 	defer m.viewMu.Unlock()
 	m.store.ShareSlots(1 + m.node.OthersServing())
 	memberLeft := m.router.ApplyView()
-	m.peers.forgetDead(m.router.Ownership.Alive)
-	m.health.forgetNonMember()
+	m.peers.recordView(m.router.Ownership.Alive)
 	m.node.Env.Go(func() { m.TakeOver(memberLeft) })
 }
 

@@ -1,7 +1,7 @@
 // Package membership makes a node a member of its cluster. It has three parts, and each uses the ones before it:
 //
-//	Peers   what the other nodes have said about themselves
-//	Health  whether this node is ready, accepts placements, and may own shards and regions
+//	Peers   what the other nodes have said about themselves, and which are missing
+//	Health  whether this node is ready and accepts placements, and which duties it has
 //	Member  exchanges status with the other nodes, and hands shards and regions over when the members change
 //
 // A node without a cluster has all three too, and no peers. Package cluster does the gossip; this package sees it as node.Network.
@@ -14,7 +14,9 @@ import (
 	"sync/atomic"
 
 	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/internal/fitness"
 	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/board"
 )
 
 const (
@@ -30,14 +32,18 @@ type Peers struct {
 
 	ownWatchers atomic.Pointer[func() int]
 
-	mu       sync.Mutex // guards the fields below
-	statuses map[string]PeerStatus
-	watchers map[string]watcherShare
+	mu         sync.Mutex // guards the fields below
+	statuses   map[string]PeerStatus
+	watchers   map[string]watcherShare
+	attendance attendance
+	heardMs    int64 // when the newest status arrived, monotonic; 0 before the first
 }
 
 // NewPeers returns the Peers of a node that has not heard from any other.
 func NewPeers(n *node.State) *Peers {
-	return &Peers{node: n, statuses: map[string]PeerStatus{}, watchers: map[string]watcherShare{}}
+	return &Peers{
+		node: n, statuses: map[string]PeerStatus{}, watchers: map[string]watcherShare{}, attendance: attendance{},
+	}
 }
 
 // PeerStatus is what another node has said about itself.
@@ -72,14 +78,77 @@ func (p *Peers) record(from string, m envelope.NodeStatus) (isNew bool) {
 	defer p.mu.Unlock()
 	before, known := p.statuses[from]
 	p.statuses[from] = PeerStatus{NodeStatus: m, atMs: mono, clocks: before.withReading(m.WallMs - mono)}
+	p.heardMs = mono
+	p.attendance.recordStatus(mono, from, fitness.Condition(m.Condition))
 	return !known
 }
 
-// forgetDead removes nodes that have left the cluster.
-func (p *Peers) forgetDead(alive func(address string) bool) {
+// recordView records the members of a new view, and drops the statuses of nodes that have left.
+func (p *Peers) recordView(alive func(address string) bool) {
+	isSelf := func(m node.Peer) bool { return m.Address == p.node.Self.Address }
+	others := slices.DeleteFunc(slices.Clone(p.node.Network.Peers()), isSelf)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.statuses, func(address string, _ PeerStatus) bool { return !alive(address) })
+	p.attendance.recordView(p.node.MonoMs(), others)
+}
+
+// addFacts fills in what gossip and the statuses say.
+func (p *Peers) addFacts(f *fitness.Facts) {
+	members := p.node.Network.Peers()
+	wallMs, monoMs := p.node.Clock.Read()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range members {
+		f.Isolated = f.Isolated || m.Address == f.Address && m.Isolated
+		status, known := p.statuses[m.Address]
+		if !known || monoMs-status.atMs > peerStaleMs {
+			continue
+		}
+		condition := fitness.Condition(status.Condition)
+		if !condition.HasAny(fitness.Reported) { // an older release, whose edges are ready even without the store
+			condition = fitness.NoStore.If(!status.Ready || m.Edge)
+		}
+		f.Peers = append(f.Peers, fitness.Other{
+			Address: m.Address, Condition: condition, Edge: m.Edge,
+			SkewMs: status.SkewMs(wallMs, monoMs), SettingsVersion: status.SettingsVersion,
+		})
+	}
+	p.attendance.forgetReplaced(monoMs)
+	missing, stopped := p.attendance.absent(monoMs)
+	f.Missing, f.Expected = len(missing), len(p.attendance)-len(stopped)
+	if p.heardMs != 0 {
+		f.PeersSilentMs = monoMs - p.heardMs
+	}
+}
+
+// faults returns the faults of the other members, and of those that are missing.
+func (p *Peers) faults() (faults []board.Fault) {
+	nowMs := p.node.MonoMs()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for address, member := range p.attendance {
+		if fault, found := member.fault(nowMs, address); found {
+			faults = append(faults, fault)
+		}
+	}
+	return faults
+}
+
+// Stopped returns the addresses of the members that have announced their end, and have not been replaced.
+func (p *Peers) Stopped() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	_, stopped := p.attendance.absent(p.node.MonoMs())
+	return stopped
+}
+
+// heardWithin reports whether a node was a member within the last ms.
+func (p *Peers) heardWithin(address string, ms int64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	member := p.attendance[address]
+	return member != nil && p.node.MonoMs()-member.heardMs <= ms
 }
 
 // Each calls visit with each status that is recent enough.

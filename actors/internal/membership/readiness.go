@@ -2,10 +2,10 @@ package membership
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/internal/fitness"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -23,14 +23,31 @@ const (
 	reasonClockOff           notReady = "clock"      // the clock differs from the other nodes' clocks
 	reasonStoreFailsOnlyHere notReady = "store_here" // the store fails here, but works for other nodes
 	reasonIsolated           notReady = "cut"        // messages do not get through to enough of the others
-	reasonNonMember          notReady = "stranger"   // a node outside the cluster writes to the board
+	reasonNonMember          notReady = "stranger"   // nodes outside this node's cluster take the players
+	reasonSlow               notReady = "slow"
+	reasonUnstable           notReady = "unstable"
 	reasonDraining           notReady = "draining"
 )
 
 // notReadyReasons lists every reason.
 var notReadyReasons = []notReady{
 	reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped,
-	reasonClockOff, reasonStoreFailsOnlyHere, reasonIsolated, reasonNonMember, reasonDraining,
+	reasonClockOff, reasonStoreFailsOnlyHere, reasonIsolated, reasonNonMember, reasonSlow, reasonUnstable,
+	reasonDraining,
+}
+
+// faultReasons has the reasons that follow from findings of package fitness alone.
+var faultReasons = []struct {
+	findings fitness.Condition
+	reason   notReady
+	text     string
+}{
+	{fitness.StoreLost, reasonStoreFailsOnlyHere, "store: other nodes reach it: this node owns nothing until it does"},
+	{fitness.RecordsStale, reasonStoreFailsOnlyHere, "store: this node may have missed changes, and has to catch up"},
+	{fitness.CutOff, reasonIsolated, "messages reach too few of the other nodes: this node owns nothing"},
+	{fitness.SpareHalf, reasonNonMember, "a node that is no member serves this board: nodes have to join each other"},
+	{fitness.Slow, reasonSlow, "this node is much slower than the others: it owns nothing"},
+	{fitness.Unstable, reasonUnstable, "this node keeps losing the others: it owns nothing"},
 }
 
 // Readiness reports whether the node can serve: its shards and blocks are loaded, its clock is trusted, and the store accepts writes.
@@ -59,7 +76,17 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 	if h.node.Draining.Load() {
 		report(reasonDraining, "draining")
 	}
+	_, trusted := h.node.Clock.Now()
+	condition := h.current().condition
+	for _, fault := range faultReasons {
+		if condition.HasAny(fault.findings) {
+			visit(fault.reason, fault.text)
+		}
+	}
 	if h.node.Role == node.RoleEdge {
+		if condition.HasAny(fitness.ClockOff) {
+			report(reasonClockOff, "clock: several seconds from the clock of this edge's owner")
+		}
 		return // it stays ready without its owner; otherwise a load balancer would empty all edges at once
 	}
 	if health.Err != nil {
@@ -67,8 +94,8 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 	} else if health.LowSpace {
 		report(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
 	}
-	clockWrong := h.clockWrong.Load()
-	switch _, trusted := h.node.Clock.Now(); {
+	clockWrong := condition.HasAny(fitness.ClockOff)
+	switch {
 	case !trusted && clockWrong:
 		report(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet: this node owns nothing until then")
 	case !trusted:
@@ -76,20 +103,6 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 	case clockWrong:
 		report(reasonClockOff, "clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed", user.MaxClockSkewMs)
 	}
-	if h.storeFailing.Load() {
-		report(reasonStoreFailsOnlyHere, "store: other nodes reach it: this node owns nothing until it does")
-	}
-	if h.isCutOff() {
-		report(reasonIsolated, "messages reach too few of the other nodes: this node owns nothing")
-	}
-	if _, mono := h.node.Clock.Read(); h.nonMemberAtMs.Load() != 0 && mono-h.nonMemberAtMs.Load() < nonMemberMs {
-		report(reasonNonMember, "node %s writes to this board and is no member: nodes of one board have to join each other", *h.nonMemberAddress.Load())
-	}
-}
-
-// isCutOff reports whether this node can reach too few of the other nodes.
-func (h *Health) isCutOff() bool {
-	return h.node.Network != nil && slices.ContainsFunc(h.node.Network.Peers(), func(p node.Peer) bool { return p.Address == h.node.Self.Address && p.Isolated })
 }
 
 // Health exports the reasons of /readyz at the time of a scrape. Every reason is exported from the start, with 0 or 1.

@@ -83,13 +83,14 @@ func (m *Member) gatherAndSendStatus() {
 }
 
 // SendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
-// It then checks again whether this node may own shards and regions.
+// The status has a new decision. Gossip then announces whether this node may own shards and regions.
 func (m *Member) SendStatus(counts []feed.BlockCount) {
+	condition := m.health.decide().condition
 	wall, _ := m.node.Clock.Now()
 	status := envelope.NodeStatus{
 		SettingsVersion: m.node.Rules().Version(), WallMs: wall, Full: true, Online: m.node.Online.People(), Sessions: m.node.Online.Sessions(),
 		Regions: len(m.router.AllRegions()), BlocksLoaded: int(max(0, m.node.Blocks.Load())), Users: int(max(0, m.node.Users.Load())),
-		Ready: m.health.Readiness().Ready, Blocks: m.ownedCounts(counts),
+		Ready: m.health.Readiness().Ready, Condition: int(condition), Blocks: m.ownedCounts(counts),
 	}
 	for i := range board.Shards {
 		if m.router.OwnsShard(i) {
@@ -101,7 +102,7 @@ func (m *Member) SendStatus(counts []feed.BlockCount) {
 	if count := m.peers.ownShare(); count > 0 {
 		m.router.ToPeers(envelope.WatcherShare{Count: count})
 	}
-	m.health.updateServing()
+	m.health.announce()
 }
 
 // ownedCounts reduces counts to blocks that this node owns. If there are many, it takes a part of them each time, in turn.

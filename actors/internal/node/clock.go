@@ -82,9 +82,26 @@ func (g *GuardedClock) Now() (int64, bool) {
 	case mono-g.sinceMs >= ClockSettleMs:
 		g.trusted, g.offset = true, offset
 	}
-	g.trustedOffset.Store(noOffset)
 	if g.trusted {
 		g.trustedOffset.Store(g.offset)
+	} else {
+		g.trustedOffset.Store(noOffset)
 	}
 	return wall, g.trusted
+}
+
+// ClockState is the state of a GuardedClock at one moment.
+type ClockState struct{ trustedOffset int64 }
+
+// State returns the state as of the last call of Now.
+func (g *GuardedClock) State() ClockState { return ClockState{g.trustedOffset.Load()} }
+
+// JumpedSince reports whether Now has seen the wall clock move by more than limitMs, or has changed its trust.
+// It does not read the clock.
+func (g *GuardedClock) JumpedSince(earlier ClockState, limitMs int64) bool {
+	before, now := earlier.trustedOffset, g.trustedOffset.Load()
+	if before == noOffset || now == noOffset {
+		return before != now
+	}
+	return max(now-before, before-now) > limitMs
 }

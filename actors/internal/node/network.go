@@ -16,6 +16,15 @@ type Network interface {
 	Send(to string, envelope []byte) bool
 	// Serve announces whether this node may own shards and regions. It may block for a moment.
 	Serve(on bool)
+	// Refused returns the nodes that could not become members lately.
+	Refused() []RefusedNode
+}
+
+// RefusedNode is a node that could not become a member.
+type RefusedNode struct {
+	Host  string
+	Cause string // as board.Fault.Detail
+	Nodes int    // the size of its own cluster; 0 if that is unknown
 }
 
 // Peer is a member of the cluster.
@@ -25,6 +34,7 @@ type Peer struct {
 	Version     string // of its program
 	Serving     bool   // may own shards and regions
 	Isolated    bool   // owns nothing, because it reaches too few of the others
+	Leaving     bool   // has announced that it stops
 	Edge        bool   // never owns anything
 }
 
@@ -32,7 +42,7 @@ type Peer struct {
 type Role uint8
 
 const (
-	// RolePeer owns a share of the board, and gives it up while its clock is wrong or only the other nodes reach the store.
+	// RolePeer owns a share of the board, and gives it up while it is faulty.
 	RolePeer Role = iota
 	// RoleOwnerWithEdges has the store inside its process. It always owns everything, because no other node could take over.
 	RoleOwnerWithEdges

@@ -22,7 +22,8 @@ type State struct {
 	Commit  string // of the program; empty if unknown
 	Meta    store.Meta
 	Store   store.Store
-	Network Network // nil: no other nodes
+	Roster  store.Roster // nil: the store has none
+	Network Network      // nil: no other nodes
 	Env     Environment
 	Clock   *GuardedClock
 	Log     *slog.Logger
@@ -56,6 +57,12 @@ func (s *State) SetRules(rules *partition.Rules) { s.rules.Store(rules) }
 
 // Settings returns the newest settings that this node has read. Callers must not change them.
 func (s *State) Settings() *board.Settings { return s.Rules().Settings() }
+
+// MonoMs returns the monotonic clock in milliseconds.
+func (s *State) MonoMs() int64 {
+	_, monoMs := s.Clock.Read()
+	return monoMs
+}
 
 // StoreFailed counts a failed read or snapshot, and logs it at a limited rate. op labels the metric, and of names the data.
 func (s *State) StoreFailed(op, of string, err error) {

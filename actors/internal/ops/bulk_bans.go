@@ -35,7 +35,7 @@ func (o *Operator) BansOf(ctx context.Context, users []board.UserID) ([]board.Ba
 
 // SetBans writes many bans exactly as they are given. After an error, some may be written.
 func (o *Operator) SetBans(ctx context.Context, bans []board.Ban) error {
-	if err := o.node.CheckOwner(); err != nil {
+	if err := o.checkWrite(); err != nil {
 		return err
 	}
 	users := make([]board.UserID, len(bans))

@@ -94,7 +94,7 @@ func (o *Operator) rollbackJob(ctx context.Context, j board.Job) (board.Job, []s
 
 // startJob waits until a job is durable.
 func (o *Operator) startJob(ctx context.Context, job board.Job) (board.Job, error) {
-	if err := o.node.CheckOwner(); err != nil {
+	if err := o.checkWrite(); err != nil {
 		return job, err
 	}
 	return change(ctx, func(reply func(board.Job, error)) {

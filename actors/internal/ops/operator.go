@@ -4,6 +4,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -22,14 +23,20 @@ type Operator struct {
 	node   *node.State
 	router *router.Router
 	peers  *membership.Peers
+	health *membership.Health
 	reader *query.Reader
 	recent *stream.Recent
 }
 
 // NewOperator returns the Operator of a node.
-func NewOperator(n *node.State, r *router.Router, peers *membership.Peers, reader *query.Reader) *Operator {
-	return &Operator{node: n, router: r, peers: peers, reader: reader, recent: stream.NewRecent(n.Store)}
+func NewOperator(
+	n *node.State, r *router.Router, peers *membership.Peers, health *membership.Health, reader *query.Reader,
+) *Operator {
+	return &Operator{node: n, router: r, peers: peers, health: health, reader: reader, recent: stream.NewRecent(n.Store)}
 }
+
+// checkWrite returns an error if this node cannot make a change now, or would give it a wrong time.
+func (o *Operator) checkWrite() error { return cmp.Or(o.node.CheckOwner(), o.health.CheckWrite()) }
 
 // change asks an actor for a change, and waits for the result. If ctx ends first, the change may still happen, and the error wraps
 // board.ErrUnknown (I8).
@@ -57,7 +64,7 @@ func (o *Operator) SettingsHistory(ctx context.Context) ([]board.SettingsRecord,
 // ChangeSettings stores next as the version after base. If base is not the newest version, it returns the newest record and
 // board.ErrConflict. If next is invalid, the error says why.
 func (o *Operator) ChangeSettings(ctx context.Context, base uint64, next board.Settings, by, why string) (board.SettingsRecord, error) {
-	if err := o.node.CheckOwner(); err != nil {
+	if err := o.checkWrite(); err != nil {
 		return board.SettingsRecord{}, err
 	}
 	return change(ctx, func(reply func(board.SettingsRecord, error)) {

@@ -129,7 +129,9 @@ func (o *Operator) Regions(ctx context.Context) []board.RegionReport {
 
 // Cluster returns the nodes of the board as this one sees them.
 func (o *Operator) Cluster(context.Context) board.ClusterReport {
-	report := board.ClusterReport{Node: o.node.Self.Address}
+	report := board.ClusterReport{
+		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(), Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(),
+	}
 	peers := []node.Peer{{Address: o.node.Self.Address, Incarnation: o.node.Self.Incarnation, Version: o.node.Version, Serving: !o.node.Draining.Load()}}
 	if o.node.Network != nil {
 		peers = o.node.Network.Peers()
@@ -159,6 +161,9 @@ func (o *Operator) Cluster(context.Context) board.ClusterReport {
 	slices.SortFunc(report.Members, func(a, b board.NodeReport) int { return cmp.Compare(a.Address, b.Address) })
 	return report
 }
+
+// OutsideFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
+func (o *Operator) OutsideFaults() []board.Fault { return o.health.OutsideFaults() }
 
 // OthersServe reports whether another node can take over what this one gives up.
 func (o *Operator) OthersServe() bool { return o.node.OthersServe() }

@@ -15,7 +15,7 @@ import (
 // Ban bans a user, or lifts the ban with an UntilMs of 0. The ban is kept in the user's row, with the current time. Placements that are
 // already recorded still reach the board.
 func (o *Operator) Ban(ctx context.Context, ban board.Ban) error {
-	if err := o.node.CheckOwner(); err != nil {
+	if err := o.checkWrite(); err != nil {
 		return err
 	}
 	note, err := o.banNote(&ban)

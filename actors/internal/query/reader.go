@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -62,6 +63,12 @@ func (r *Reader) BlockDelays() user.BlockDelays {
 
 // Readiness reports whether the node can serve, and if not, why.
 func (r *Reader) Readiness() board.Readiness { return r.health.Readiness() }
+
+// Duties returns what the node may do now. A faulty node leaves some duties to the others.
+func (r *Reader) Duties() duty.Set { return r.health.Duties() }
+
+// CheckWrite returns an error that wraps board.ErrRefused if the node must not store changes now.
+func (r *Reader) CheckWrite() error { return r.health.CheckWrite() }
 
 // Loaded reports whether every block is loaded. Until then, BoardBody returns nil.
 func (r *Reader) Loaded() bool { return r.node.Loading.Count() == 0 }

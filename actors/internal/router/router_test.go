@@ -39,6 +39,8 @@ func (n *recordingNetwork) Peers() []node.Peer {
 
 func (n *recordingNetwork) Serve(bool) {}
 
+func (n *recordingNetwork) Refused() []node.RefusedNode { return nil }
+
 func (n *recordingNetwork) Send(_ string, data []byte) bool {
 	message, err := envelope.Decode(data)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -35,20 +36,36 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 		}
 		version := cmp.Or(m.Version, "unknown") // an older node has answered
 		if !m.Heard {
-			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\t\t\t\t\t\t\t\t%s\n", name, nodeState(&m), m.Shards, version)
+			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\t\t\t\t\t\t\t\t%s\n", name, nodeState(&m, r.Faults), m.Shards, version)
 			continue
 		}
 		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%+d ms\t%s\n",
-			name, nodeState(&m), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs, version)
+			name, nodeState(&m, r.Faults), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs, version)
 	}
 	fmt.Fprintf(w, "* the node that answered; this is its view\n")
+	if r.JobsNode != "" {
+		fmt.Fprintf(w, "jobs node: %s\n", r.JobsNode)
+	}
+	if len(r.Stopped) > 0 {
+		fmt.Fprintf(w, "stopped within the last hour: %s\n", strings.Join(r.Stopped, ", "))
+	}
+	for _, fault := range r.Faults {
+		fmt.Fprintf(w, "fault (%s): %v\n", fault.Kind, fault)
+	}
 	if u := r.Upgrade; len(u.Waiting) > 0 {
 		fmt.Fprintf(w, "These features wait until the upgrade is finished: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
 	}
 }
 
-func nodeState(m *board.NodeReport) string {
+func nodeState(m *board.NodeReport, faults []board.Fault) string {
+	i := slices.IndexFunc(faults, func(f board.Fault) bool { return f.Machine == m.Address })
 	switch {
+	case i >= 0 && m.Edge:
+		return fmt.Sprintf("edge, faulty (%s)", faults[i].Kind)
+	case i >= 0 && m.Serving:
+		return fmt.Sprintf("serves, faulty (%s)", faults[i].Kind)
+	case i >= 0:
+		return fmt.Sprintf("faulty (%s)", faults[i].Kind)
 	case m.Edge && m.Heard && !m.Ready:
 		return "edge, not ready"
 	case m.Edge:

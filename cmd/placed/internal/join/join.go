@@ -5,6 +5,7 @@ package join
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -170,6 +171,7 @@ func (n *Node) Attach(s *actors.System) {
 	n.system.Store(s)
 	s.Member.ViewChanged() // catch up on changes from before the actors started
 	s.Member.Join()
+	s.Member.AwaitJoin() // the services must not store anything before the node has checked its clock
 	n.reloadOnHangup()
 }
 
@@ -205,11 +207,29 @@ func (n *Node) Owner(key string) string {
 
 // Serve implements actors.Network.
 func (n *Node) Serve(on bool) {
-	state := cluster.Draining
-	if on {
+	state := cluster.Joining
+	switch {
+	case on:
 		state = cluster.Serving
+	case n.system.Load().Member.Draining():
+		state = cluster.Draining
 	}
 	n.SetState(context.Background(), state)
+}
+
+// Refused implements actors.Network.
+func (n *Node) Refused() (nodes []actors.RefusedNode) {
+	for _, refusal := range n.Cluster.Refused() {
+		cause := "cannot join, because it serves another board: check its --cassandra-keyspace or --edge-of"
+		switch {
+		case errors.Is(refusal.Err, cluster.ErrOtherSecret):
+			cause = "cannot join, because it has another secret or certificate"
+		case errors.Is(refusal.Err, cluster.ErrOtherProtocol):
+			cause = "cannot join, because it runs an incompatible release"
+		}
+		nodes = append(nodes, actors.RefusedNode{Host: refusal.Host, Cause: cause, Nodes: refusal.Nodes})
+	}
+	return nodes
 }
 
 // cachedPeers caches the peers of one view.
@@ -229,6 +249,7 @@ func (n *Node) Peers() []actors.Peer {
 		cached.peers = append(cached.peers, actors.Peer{
 			Address: m.Address, Incarnation: m.Incarnation, Version: versionOf(m),
 			Serving: m.State == cluster.Serving, Isolated: m.State == cluster.Isolated, Edge: m.State == cluster.Edge,
+			Leaving: m.State == cluster.Draining,
 		})
 	}
 	n.peers.Store(cached)

@@ -54,6 +54,7 @@ func (n *Node) serverDeps() transport.Deps {
 		Drain:    func() { n.stop(nil) },
 
 		Warnings: n.warnings, OtherWarnings: services.Warnings.OfOthers, Backup: n.backupStatus,
+		LocalFaults: n.localFaults, OtherFaults: services.Warnings.FaultsOfOthers,
 		Listen: n.deps.Listen, Log: n.log, Metrics: n.metrics,
 	}
 }
@@ -87,7 +88,7 @@ func (n *Node) startWorkers(ctx context.Context) error {
 		return err
 	}
 	if n.member != nil { // last, because it reads the warnings of the others
-		workers.Start(n.services.Warnings.Worker(n.server.Warnings, n.ownBackupStatus))
+		workers.Start(n.services.Warnings.Worker(n.server.Warnings, n.server.LocalFaults, n.ownBackupStatus))
 	}
 	return nil
 }

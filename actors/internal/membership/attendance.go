@@ -1,0 +1,119 @@
+package membership
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/placed-board/placed/actors/internal/fitness"
+	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/board"
+)
+
+// absentKeptMs is how long a node remembers a member that has neither returned nor been replaced.
+const absentKeptMs = 3_600_000
+
+// attendance remembers the other members, also after gossip has forgotten them. So the node knows who is missing.
+// Its keys are addresses, and its times are monotonic. Peers guards it.
+type attendance map[string]*attendee
+
+type attendee struct {
+	incarnation uint64
+	joinedMs    int64 // when this address was first a member
+	heardMs     int64 // of its newest status, or when its process joined
+	condition   fitness.Condition
+	starting    bool    // it is a member, but its process has sent no status yet
+	leaving     bool    // it has announced that it stops
+	hasReplaced bool    // it has taken the place of an absent member
+	crashesMs   []int64 // when it last came back from a crash, at most twice
+}
+
+// recordView records the other members of a new view.
+func (a attendance) recordView(nowMs int64, members []node.Peer) {
+	for address, known := range a {
+		isMember := slices.ContainsFunc(members, func(m node.Peer) bool { return m.Address == address })
+		known.starting = known.starting && isMember
+	}
+	for _, m := range members {
+		known := a[m.Address]
+		if known == nil {
+			known = &attendee{incarnation: m.Incarnation, joinedMs: nowMs, heardMs: nowMs, starting: true}
+			a[m.Address] = known
+		}
+		if known.incarnation != m.Incarnation {
+			known.recordCrash(nowMs, known)
+			known.incarnation, known.heardMs, known.condition, known.starting = m.Incarnation, nowMs, 0, true
+		}
+		known.leaving = m.Leaving || known.condition.HasAny(fitness.Draining)
+	}
+}
+
+// recordStatus records the status of a member.
+func (a attendance) recordStatus(nowMs int64, address string, condition fitness.Condition) {
+	if known := a[address]; known != nil {
+		known.heardMs, known.condition, known.starting = nowMs, condition, false
+		known.leaving = known.leaving || condition.HasAny(fitness.Draining)
+	}
+}
+
+// recordCrash continues the crashes of an earlier process, unless that has announced its end.
+func (m *attendee) recordCrash(atMs int64, earlier *attendee) {
+	if !earlier.leaving {
+		newest := earlier.crashesMs[max(0, len(earlier.crashesMs)-1):]
+		m.crashesMs = append(slices.Clone(newest), atMs)
+	}
+}
+
+func (m *attendee) isAbsent(nowMs int64) bool { return !m.starting && nowMs-m.heardMs > peerStaleMs }
+
+// forgetReplaced forgets one absent member for each that has joined since, and those that left long ago.
+// In a container, a node gets a new address with each start.
+func (a attendance) forgetReplaced(nowMs int64) {
+	addresses := slices.Sorted(maps.Keys(a))
+	for _, address := range addresses {
+		absent := a[address]
+		if !absent.isAbsent(nowMs) {
+			continue
+		}
+		i := slices.IndexFunc(addresses, func(other string) bool {
+			return a[other] != nil && !a[other].hasReplaced && a[other].joinedMs > absent.heardMs
+		})
+		if i >= 0 {
+			successor := a[addresses[i]]
+			successor.hasReplaced = true
+			successor.recordCrash(successor.joinedMs, absent)
+		}
+		if i >= 0 || nowMs-absent.heardMs > absentKeptMs {
+			delete(a, address)
+		}
+	}
+}
+
+// absent returns the members that have vanished, and those that have announced their end, sorted.
+func (a attendance) absent(nowMs int64) (missing, stopped []string) {
+	for _, address := range slices.Sorted(maps.Keys(a)) {
+		switch known := a[address]; {
+		case known.isAbsent(nowMs) && known.leaving:
+			stopped = append(stopped, address)
+		case known.isAbsent(nowMs):
+			missing = append(missing, address)
+		}
+	}
+	return missing, stopped
+}
+
+// fault returns what is wrong with a member, if anything.
+func (m *attendee) fault(nowMs int64, address string) (board.Fault, bool) {
+	silentMs := nowMs - m.heardMs
+	comesAndGoes := m.condition.HasAny(fitness.Slow|fitness.Unstable) && silentMs < fitness.FlappingMs
+	switch {
+	case m.leaving:
+		return board.Fault{}, false
+	case len(m.crashesMs) == 2 && nowMs-m.crashesMs[0] < fitness.FlappingMs:
+		return board.Fault{Machine: address, Kind: board.FaultUnstable, Detail: "keeps crashing: read its log"}, true
+	case m.isAbsent(nowMs) && !comesAndGoes:
+		detail := fmt.Sprintf("has not answered for %d s: it is dead, frozen or cut off", silentMs/1000)
+		return board.Fault{Machine: address, Kind: board.FaultGone, Detail: detail}, true
+	}
+	return m.condition.Fault(address)
+}

@@ -1,0 +1,142 @@
+package membership
+
+import (
+	"fmt"
+
+	"github.com/placed-board/placed/actors/internal/fitness"
+	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
+)
+
+// decisionValidMs is how long a decision counts. The node decides every second, so an older one means that the
+// process has been frozen.
+const decisionValidMs = 2000
+
+var errClockFarOff = fmt.Errorf("%w: this node's clock is wrong, so it stores nothing: use another node",
+	board.ErrRefused)
+
+// decision is a result of package fitness, with its facts. Nobody changes it.
+type decision struct {
+	facts     fitness.Facts
+	clock     node.ClockState
+	condition fitness.Condition
+	duties    duty.Set
+}
+
+// Duties returns what this node may do now.
+func (h *Health) Duties() duty.Set {
+	if h.node.MonoMs()-h.current().facts.NowMs > decisionValidMs {
+		return h.decide().duties
+	}
+	return h.current().duties
+}
+
+// MayPlan reports whether this node may carry out the plans that are due at the time that the caller has just read.
+func (h *Health) MayPlan() bool { return h.current().duties.Has(duty.Plan) }
+
+// CheckWrite returns an error that wraps board.ErrRefused if this node must not store changes.
+func (h *Health) CheckWrite() error {
+	h.node.Clock.Now() // notices a jump
+	if !h.current().duties.Has(duty.Write) {
+		return errClockFarOff
+	}
+	return nil
+}
+
+// ClockAheadMs returns how far this node's clock is ahead of the median of all members.
+func (h *Health) ClockAheadMs() int64 { return h.current().facts.ClockAheadMs() }
+
+// current returns the newest decision. If the clock has jumped since, it decides again, so that not even one change
+// gets the wrong time.
+func (h *Health) current() *decision {
+	d := h.decision.Load()
+	if d == nil || h.node.Clock.JumpedSince(d.clock, user.MaxClockSkewMs) {
+		return h.decide()
+	}
+	return d
+}
+
+// decide gathers the facts, and lets package fitness decide. It does not block, and tells no other node.
+func (h *Health) decide() *decision {
+	h.decideMu.Lock()
+	defer h.decideMu.Unlock()
+	_, trusted := h.node.Clock.Now()
+	d := &decision{clock: h.node.Clock.State()}
+	d.facts = h.gatherFacts(trusted)
+	d.condition = h.decider.Decide(&d.facts)
+	d.duties = d.condition.Duties()
+	if before := h.decision.Swap(d); before != nil {
+		h.logChange(before, d)
+	}
+	return d
+}
+
+func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
+	n := h.node
+	f := fitness.Facts{
+		NowMs: n.MonoMs(), Address: n.Self.Address,
+		Edge: n.Role == node.RoleEdge, SoleOwner: n.Role == node.RoleOwnerWithEdges,
+		WritesFail: h.storeHealth().Err != nil, ClockTrusted: clockTrusted,
+		SettingsVersion: n.Rules().Version(), Private: n.Settings().Private, OthersServe: n.OthersServe(),
+	}
+	f.Stage |= fitness.Joining.If(n.Network != nil && !h.joined.Load())
+	f.Stage |= fitness.Loading.If(n.Loading.Count() > 0)
+	f.Stage |= fitness.Draining.If(n.Draining.Load())
+	if n.Network != nil {
+		h.peers.addFacts(&f)
+		for _, refused := range n.Network.Refused() {
+			f.ForeignNodes = max(f.ForeignNodes, refused.Nodes)
+		}
+	}
+	h.contact.addFacts(&f)
+	return f
+}
+
+// logChange logs the beginning and the end of this node's fault.
+func (h *Health) logChange(before, now *decision) {
+	if now.facts.TwoClocksDiffer() && !before.facts.TwoClocksDiffer() {
+		h.node.Log.Warn("the clocks of the two nodes differ, so cooldowns may end early: check the time service on both",
+			"differ_ms", now.facts.Peers[0].SkewMs)
+	}
+	earlier, _ := before.condition.Fault("")
+	fault, faulty := now.condition.Fault("")
+	switch {
+	case faulty && (fault != earlier || now.duties != before.duties):
+		h.node.Log.Warn("this node "+fault.Detail, "fault", fault.Kind,
+			"leaves_to_others", (duty.All &^ now.duties).String(), "clock_ahead_ms", now.facts.ClockAheadMs())
+	case fault != earlier:
+		h.node.Log.Info("this node is healthy again")
+	}
+}
+
+// announce tells the other nodes whether this one may own shards and regions. It may block for a moment.
+func (h *Health) announce() {
+	h.servingMu.Lock()
+	defer h.servingMu.Unlock()
+	d := h.current()
+	if h.node.Network == nil || d.facts.Stage&(fitness.Joining|fitness.Draining) == fitness.Joining {
+		return
+	}
+	now := announcement{made: true, owns: d.duties.Has(duty.Own), draining: d.condition.HasAny(fitness.Draining)}
+	if now != h.announced {
+		h.announced = now
+		h.node.Network.Serve(now.owns)
+	}
+}
+
+// announcement is what gossip knows about this node.
+type announcement struct{ made, owns, draining bool }
+
+// KeepStoreContact calls the store every second, if it is on another machine. It returns when the node stops.
+func (h *Health) KeepStoreContact() {
+	if !h.contact.isNeeded() {
+		return
+	}
+	defer h.contact.withdraw()
+	h.contact.run(func() rosterEntry {
+		d := h.decide()
+		return rosterEntry{Condition: d.condition, Group: d.facts.Group()}
+	})
+}

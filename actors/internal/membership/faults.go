@@ -1,0 +1,82 @@
+package membership
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/placed-board/placed/actors/internal/fitness"
+	"github.com/placed-board/placed/board"
+)
+
+// nonMemberMs is how long the status names a node outside the cluster after one of its commits.
+const nonMemberMs = 30_000
+
+// nonMember is a node that has committed to the board without being a member.
+type nonMember struct {
+	address string
+	atMs    int64 // monotonic
+}
+
+// NodeFaults returns the main fault of each faulty node, this one included, in no order.
+func (h *Health) NodeFaults() []board.Fault {
+	d := h.current()
+	faults := map[string]board.Fault{}
+	if n := h.nonMember.Load(); n != nil && d.facts.NowMs-n.atMs < nonMemberMs && !h.router.Ownership.Alive(n.address) {
+		faults[n.address], _ = fitness.SpareHalf.Fault(n.address)
+	}
+	for _, fault := range h.peers.faults() {
+		faults[fault.Machine] = fault
+	}
+	for _, outsider := range d.facts.Outsiders { // it runs, and knows best what is wrong with it
+		if fault, found := outsider.Condition.Fault(outsider.Address); found {
+			faults[outsider.Address] = fault
+		} else if d.condition.HasAny(fitness.CutOff | fitness.SpareHalf) {
+			delete(faults, outsider.Address)
+		}
+	}
+	if fault, found := d.condition.Fault(d.facts.Address); found {
+		faults[fault.Machine] = fault
+	}
+	return slices.Collect(maps.Values(faults))
+}
+
+// OutsideFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
+// A faulty node returns none, because it would blame them for its own fault.
+func (h *Health) OutsideFaults() (faults []board.Fault) {
+	if _, faulty := h.current().condition.Fault(""); faulty {
+		return nil
+	}
+	for _, host := range h.storeHealth().Avoided {
+		faults = append(faults, board.Fault{Machine: host.Address, Kind: board.FaultCassandra, Detail: host.Cause})
+	}
+	if h.node.Network == nil {
+		return faults
+	}
+	for _, refused := range h.node.Network.Refused() {
+		faults = append(faults, board.Fault{Machine: refused.Host, Kind: board.FaultRefused, Detail: refused.Cause})
+	}
+	return faults
+}
+
+// WinnerIsGone reports whether the node that won a conflict has left the cluster, so that there is nobody to yield to.
+// Unless it has only just left, the winner runs outside the cluster. That costs time, but no placements.
+func (h *Health) WinnerIsGone(address string) bool {
+	if address == "" || h.router.Ownership.Alive(address) {
+		return false
+	}
+	if !h.peers.heardWithin(address, nonMemberMs) {
+		h.reportNonMember(address)
+	}
+	return h.node.Network != nil
+}
+
+// reportNonMember records a commit from outside the cluster. Nodes up to 0.5.0 show only in this way: they are not on
+// the roster.
+func (h *Health) reportNonMember(address string) {
+	nowMs := h.node.MonoMs()
+	last := h.nonMember.Swap(&nonMember{address, nowMs})
+	if last == nil || nowMs-last.atMs > nonMemberMs {
+		h.node.Log.Warn("a node outside the cluster has written to the board; "+
+			"all nodes of a board must join each other (--join)", "node", address)
+	}
+}

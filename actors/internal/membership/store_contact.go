@@ -1,0 +1,157 @@
+package membership
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/actors/internal/fitness"
+	"github.com/placed-board/placed/actors/internal/node"
+)
+
+const (
+	// contactEveryMs is the pause between two contacts with the store.
+	contactEveryMs = 1000
+	// contactTimeout ends one call. It is shorter than the store's own, so the next call soon tries another host.
+	contactTimeout = 3 * time.Second
+	// latenciesKept is the number of contacts whose median is the node's latency.
+	latenciesKept = 5
+	// rosterStaleMs is how long an entry of the roster may stay unchanged. Then its node no longer counts as running.
+	rosterStaleMs = 5000
+)
+
+// rosterEntry is what a node writes about itself into the roster, as JSON.
+type rosterEntry struct {
+	// Beat changes with each write. Readers watch for that, so they need not trust the writer's clock.
+	Beat      uint64            `json:"beat,string"`
+	Condition fitness.Condition `json:"condition"`
+	Group     []string          `json:"group"`
+}
+
+// watchedEntry is another node's entry, and what this node has seen of it.
+type watchedEntry struct {
+	rosterEntry
+	sinceMs int64 // when this node first read this beat, monotonic
+	changes bool  // it has read an earlier beat too
+}
+
+// storeContact calls the store once a second. So the node soon knows when it has lost the store, or is slow.
+// On Cassandra, the call reads the roster, which shows the nodes that gossip cannot see. It is safe for concurrent use.
+type storeContact struct {
+	node *node.State
+
+	mu          sync.Mutex              // guards the fields below
+	answeredMs  int64                   // when the store last answered, monotonic
+	latenciesMs []int64                 // oldest first
+	entries     map[string]watchedEntry // by address; nil before the first answer
+}
+
+// isNeeded reports whether the store is on another machine.
+func (s *storeContact) isNeeded() bool { return s.node.Roster != nil || s.node.Role == node.RoleEdge }
+
+// run keeps contact until the node stops. own returns this node's entry.
+func (s *storeContact) run(own func() rosterEntry) {
+	dueMs := s.node.MonoMs()
+	s.mu.Lock()
+	s.answeredMs = max(dueMs, 1) // the node has just loaded its board
+	s.mu.Unlock()
+	for {
+		if entries, err := s.read(); err == nil {
+			s.record(dueMs, entries)
+			s.write(own())
+		}
+		dueMs = s.node.MonoMs() + contactEveryMs
+		if !s.node.Env.Sleep(contactEveryMs * time.Millisecond) {
+			return
+		}
+	}
+}
+
+func (s *storeContact) read() (map[string][]byte, error) {
+	ctx, cancel := context.WithTimeout(s.node.Ctx, contactTimeout)
+	defer cancel()
+	if s.node.Roster == nil { // on an edge, any call will do
+		_, err := s.node.Store.Meta(ctx)
+		return nil, err
+	}
+	return s.node.Roster.RosterEntries(ctx)
+}
+
+// write replaces this node's entry. A failure needs no report: the store's health shows it, and the next write follows.
+func (s *storeContact) write(entry rosterEntry) {
+	if s.node.Roster == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(s.node.Ctx, contactTimeout)
+	defer cancel()
+	entry.Beat = s.node.Env.Random()
+	value, _ := json.Marshal(entry) // plain values
+	_ = s.node.Roster.PutRosterEntry(ctx, s.node.Self.Address, value)
+}
+
+// record keeps the answer to a call that was due at dueMs.
+func (s *storeContact) record(dueMs int64, values map[string][]byte) {
+	nowMs := s.node.MonoMs()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.answeredMs = max(nowMs, 1)
+	s.latenciesMs = append(s.latenciesMs, nowMs-dueMs)
+	s.latenciesMs = s.latenciesMs[max(0, len(s.latenciesMs)-latenciesKept):]
+
+	before := s.entries
+	s.entries = map[string]watchedEntry{}
+	for address, value := range values {
+		var entry rosterEntry
+		if address == s.node.Self.Address || json.Unmarshal(value, &entry) != nil {
+			continue
+		}
+		watched, known := before[address]
+		if !known || watched.Beat != entry.Beat {
+			watched = watchedEntry{rosterEntry: entry, sinceMs: nowMs, changes: known}
+		}
+		s.entries[address] = watched
+	}
+}
+
+// addFacts fills in the store's silence and latency, and the running nodes that are not among f.Peers.
+func (s *storeContact) addFacts(f *fitness.Facts) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.answeredMs != 0 {
+		f.StoreSilentMs = f.NowMs - s.answeredMs
+	}
+	if len(s.latenciesMs) > latenciesKept/2 {
+		sorted := slices.Sorted(slices.Values(s.latenciesMs))
+		f.StoreLatencyMs = sorted[len(sorted)-1-latenciesKept/2]
+	}
+	group := f.Group()
+	for address, entry := range s.entries {
+		if entry.changes && f.NowMs-entry.sinceMs <= rosterStaleMs && !slices.Contains(group, address) {
+			f.Outsiders = append(f.Outsiders, fitness.Other{Address: address, Condition: entry.Condition, Group: entry.Group})
+		}
+	}
+}
+
+// othersMayRun reports whether the roster leaves it possible that other nodes run.
+func (s *storeContact) othersMayRun() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, entry := range s.entries {
+		if s.node.MonoMs()-entry.sinceMs <= rosterStaleMs {
+			return true
+		}
+	}
+	return s.node.Roster != nil && s.entries == nil
+}
+
+// withdraw removes this node's entry, so that the next node to start does not wait for this one.
+func (s *storeContact) withdraw() {
+	if s.node.Roster == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), contactEveryMs*time.Millisecond)
+	defer cancel()
+	_ = s.node.Roster.PutRosterEntry(ctx, s.node.Self.Address, nil) // after a failure, the entry expires
+}

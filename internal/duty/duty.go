@@ -1,0 +1,41 @@
+// Package duty names what a node of a cluster does for its board. A faulty node leaves some duties to the others (I10).
+// The actors decide which (actors/internal/fitness). The HTTP server and the services obey.
+package duty
+
+import "strings"
+
+// Set is a set of duties.
+type Set uint8
+
+// The duties.
+const (
+	// Own is to own shards and regions.
+	Own Set = 1 << iota
+	// Plan is to carry out the planned changes that are due.
+	Plan
+	// Write is to store changes, which carry the node's time.
+	Write
+	// ShowTiles is to show the live board, and to pass placements on. Other nodes can supply all that this needs.
+	ShowTiles
+	// ShowRecords is to answer all other public requests, such as those for names, groups and the past.
+	ShowRecords
+	// TakePlayers is to pass the load balancer's health check.
+	TakePlayers
+
+	// All are the duties of a healthy node.
+	All = Own | Plan | Write | ShowTiles | ShowRecords | TakePlayers
+)
+
+// Has reports whether the set has all the given duties.
+func (s Set) Has(duties Set) bool { return s&duties == duties }
+
+// String lists the duties, for the log.
+func (s Set) String() string {
+	var names []string
+	for i, name := range []string{"own", "plan", "write", "show tiles", "show records", "take players"} {
+		if s.Has(1 << i) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, ", ")
+}

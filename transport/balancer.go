@@ -1,0 +1,64 @@
+package transport
+
+import (
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/transport/httpjson"
+)
+
+const (
+	// A node expects further checks after balancerChecksMin in a row, each within balancerGapMax of the one before.
+	// They must span balancerGapMax too. So neither a person nor a balancer that checks rarely causes an alarm.
+	balancerChecksMin = 4
+	balancerGapMax    = 3 * time.Second
+	// The node reports that the checks have ended after balancerSilence.
+	// After balancerForgotten, it assumes that the operator has taken it off the balancer's list.
+	balancerSilence   = 8 * time.Second
+	balancerForgotten = time.Hour
+)
+
+// answerBalancer answers GET /readyz?for=balancer. It fails only if another node would serve the players better.
+// Nodes up to 0.5.0 ignore the query, so the same check works during an upgrade.
+func (h *health) answerBalancer(w http.ResponseWriter, readiness board.Readiness) error {
+	h.balancer.recordCheck(time.Now())
+	status := http.StatusOK
+	switch {
+	case h.draining.Load():
+		status = http.StatusNotFound // HAProxy then sends no new players, but keeps the open connections
+	case !h.duties().Has(duty.TakePlayers):
+		status = http.StatusServiceUnavailable
+	}
+	return httpjson.Write(w, status, readiness)
+}
+
+// balancerWatch notices when a load balancer's health checks stop arriving. It is safe for concurrent use.
+type balancerWatch struct {
+	mu          sync.Mutex // guards the fields below
+	first, last time.Time  // of the current row of checks
+	checks      int        // in that row
+	lastRegular time.Time  // the end of the newest row that was long enough
+}
+
+func (b *balancerWatch) recordCheck(now time.Time) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if now.Sub(b.last) > balancerGapMax {
+		b.first, b.checks = now, 0
+	}
+	b.last = now
+	b.checks++
+	if b.checks >= balancerChecksMin && now.Sub(b.first) >= balancerGapMax {
+		b.lastRegular = now
+	}
+}
+
+// hasStopped reports whether regular checks have ended.
+func (b *balancerWatch) hasStopped(now time.Time) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return now.Sub(b.last) > balancerSilence && now.Sub(b.lastRegular) < balancerForgotten
+}

@@ -1,0 +1,64 @@
+package transport
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/ws"
+)
+
+// A faulty node may not know what has been removed or made private. This file keeps it from showing that (I10).
+
+// dutiesCheckEvery is how long a websocket may stay open after the node has lost the right to show tiles.
+const dutiesCheckEvery = time.Second
+
+// checkDuty returns a problem if the node must leave a public request to the other nodes.
+func (s *Server) checkDuty(r *http.Request) error {
+	duties := s.deps.Board.Duties()
+	if duties == duty.All || duties.Has(dutyFor(r.URL.Path)) {
+		return nil
+	}
+	code := board.CodeStore
+	if !duties.Has(duty.Write) {
+		code = board.CodeClock
+	}
+	refusal := problem.Refusal(code, 0)
+	refusal.Detail = "this server has a fault, and may be out of date: try again, to reach another one"
+	return refusal
+}
+
+// dutyFor returns the duty that a public path needs. A new route is safe without an entry here.
+func dutyFor(path string) duty.Set {
+	switch path {
+	case livezPath, readyzPath, metricsPath:
+		return 0
+	case boardPath, configPath, placementsPath, websocketPath:
+		return duty.ShowTiles
+	}
+	if strings.HasPrefix(path, chunksPrefix) || strings.HasPrefix(path, live.Prefix) {
+		return duty.ShowTiles
+	}
+	return duty.ShowRecords
+}
+
+// dutiesWorker returns the work of closing all websockets while the node may not show tiles.
+func dutiesWorker(duties func() duty.Set, sessions *ws.Server) worker.Worker {
+	return worker.Worker{
+		Name:  "duties",
+		Delay: dutiesCheckEvery,
+		Every: dutiesCheckEvery,
+		Round: func(context.Context) error {
+			if !duties().Has(duty.ShowTiles) {
+				sessions.SendAway("this server is out of date")
+			}
+			return nil
+		},
+	}
+}
