@@ -156,7 +156,7 @@ func notAppliedColumns(p store.Partition) int {
 func (s *Store) send(b *gocql.Batch, found ...any) (applied bool, err error) {
 	applied, it, err := s.session.ExecuteBatchCAS(b, found...)
 	if err != nil {
-		return false, err
+		return false, s.session.nameHost(err)
 	}
 	if err := it.Close(); err != nil {
 		return false, err

@@ -19,12 +19,10 @@ const (
 	timeoutMin = 100 * time.Millisecond
 	timeoutMax = time.Minute
 
-	protoVersion       = 4                      // the newest that the driver speaks
-	connectionsPerHost = 2                      // for each Cassandra node
-	reconnectEvery     = 500 * time.Millisecond // between attempts to reach a host that is down
-	connectTries       = 2                      // for one connection, connectPause apart
+	protoVersion       = 4 // the newest that the driver speaks
+	connectionsPerHost = 2 // for each Cassandra node
+	connectTries       = 2 // for one connection, connectPause apart
 	connectPause       = 200 * time.Millisecond
-	schemaAgreeMax     = 30 * time.Second // until all Cassandra nodes know the same tables
 	schemaTimeout      = 30 * time.Second // minimum timeout of a schema change
 )
 
@@ -64,7 +62,6 @@ type Config struct {
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
 	requestTimeout time.Duration // of requests other than connecting, if longer than Timeout
-	hosts          *hostList     // if set, collects the hosts that the session discovers
 }
 
 // DefaultConfig returns the settings for a cluster on this machine.
@@ -145,10 +142,19 @@ func (c *Config) consistency() gocql.Consistency {
 	return level
 }
 
+// contactPoints returns Hosts, each with a port.
+func (c *Config) contactPoints() []string {
+	contacts := make([]string, len(c.Hosts))
+	for i, host := range c.Hosts {
+		contacts[i] = gocql.JoinHostPort(host, portDefault)
+	}
+	return contacts
+}
+
 // cluster makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
 // conditional write twice and report only the second result.
-func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, error) {
-	cl := gocql.NewCluster(c.Hosts...)
+func (c *Config) cluster(keyspace string) *gocql.ClusterConfig {
+	cl := gocql.NewCluster(c.contactPoints()...)
 	cl.ProtoVersion = protoVersion
 	cl.Keyspace = keyspace
 	cl.Consistency = c.consistency()
@@ -158,28 +164,15 @@ func (c *Config) cluster(keyspace, dataCentre string) (*gocql.ClusterConfig, err
 	cl.WriteTimeout = c.Timeout
 	cl.NumConns = connectionsPerHost
 	cl.DefaultTimestamp = false
-	cl.ReconnectInterval = reconnectEvery
+	// A host that is cut off reports the healthy hosts as down, and the driver would close its connections to them.
+	cl.Events.DisableNodeStatusEvents = true
+	cl.ConvictionPolicy = neverDown{}
+	cl.ReconnectInterval = 0
 	cl.ReconnectionPolicy = &gocql.ConstantReconnectionPolicy{MaxRetries: connectTries, Interval: connectPause}
-	cl.MaxWaitSchemaAgreement = schemaAgreeMax
+	cl.MaxWaitSchemaAgreement = 0 // see schemaAgreement
 	cl.Logger = driverLog{c.Log}
-	if c.hosts != nil {
-		cl.PoolConfig.HostSelectionPolicy = c.hosts
-	}
-	if dataCentre != "" {
-		cl.HostFilter = gocql.DataCentreHostFilter(dataCentre)
-		cl.PoolConfig.HostSelectionPolicy = newAvoidPolicy(gocql.TokenAwareHostPolicy(gocql.DCAwareRoundRobinPolicy(dataCentre)))
-	}
-	if c.Username != "" {
-		cl.Authenticator = gocql.PasswordAuthenticator{Username: c.Username, Password: c.Password}
-	}
-	if c.TLS {
-		tls, err := c.tlsConfig()
-		if err != nil {
-			return nil, err
-		}
-		cl.SslOpts = &gocql.SslOptions{Config: tls, EnableHostVerification: true}
-	}
-	return cl, nil
+	cl.Authenticator = c.authenticator()
+	return cl
 }
 
 // driverLog logs the driver's messages at debug level. They concern connections, and serious problems also appear as

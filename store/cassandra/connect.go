@@ -1,15 +1,30 @@
 package cassandra
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"sync"
+	"time"
 
 	"github.com/gocql/gocql"
 )
+
+// startPatience is how long a new session waits for one host while others may work.
+const startPatience = time.Second
+
+// connection is a session of the driver, with what it has learnt about the hosts.
+type connection struct {
+	*gocql.Session
+
+	cfg       *Config
+	addresses *addressBook
+	hosts     *hostList
+	policy    *avoidPolicy
+}
 
 // localDC is the data centre in use.
 type localDC struct {
@@ -19,59 +34,17 @@ type localDC struct {
 }
 
 // bootstrapSession connects without a keyspace, using only the contact points, and chooses the local data centre.
-func bootstrapSession(ctx context.Context, cfg *Config) (*gocql.Session, localDC, error) {
-	bootstrap, hosts := *cfg, &hostList{HostSelectionPolicy: gocql.RoundRobinHostPolicy(), centres: map[string]string{}}
-	bootstrap.hosts = hosts
-	session, err := connect(ctx, &bootstrap, "", "")
+func bootstrapSession(ctx context.Context, cfg *Config) (*connection, localDC, error) {
+	session, err := connect(ctx, cfg, "", "")
 	if err != nil {
 		return nil, localDC{}, err
 	}
-	dc, err := chooseDC(hosts.count(), cfg.DataCentre)
+	dc, err := chooseDC(session.hosts.count(), cfg.DataCentre)
 	if err != nil {
 		session.Close()
 		return nil, localDC{}, err
 	}
 	return session, dc, nil
-}
-
-// hostList collects the hosts that the driver finds. The driver asks one host for all of them. Our own queries could
-// reach different hosts, and each omits itself from its peers. One host could then be missed and another counted twice.
-type hostList struct {
-	gocql.HostSelectionPolicy
-
-	mu      sync.Mutex        // guards centres
-	centres map[string]string // data centres by host ID
-}
-
-// AddHost implements gocql.HostStateNotifier.
-func (l *hostList) AddHost(host *gocql.HostInfo) {
-	l.add(host.HostID(), host.DataCenter())
-	l.HostSelectionPolicy.AddHost(host)
-}
-
-func (l *hostList) add(id, centre string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.centres[id] = centre
-}
-
-// RemoveHost implements gocql.HostStateNotifier.
-func (l *hostList) RemoveHost(host *gocql.HostInfo) {
-	l.mu.Lock()
-	delete(l.centres, host.HostID())
-	l.mu.Unlock()
-	l.HostSelectionPolicy.RemoveHost(host)
-}
-
-// count returns the number of hosts of each data centre.
-func (l *hostList) count() map[string]int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	nodes := map[string]int{}
-	for _, centre := range l.centres {
-		nodes[centre]++
-	}
-	return nodes
 }
 
 // chooseDC returns the data centre named want, or the only one if want is empty. nodes has the size of each.
@@ -92,26 +65,19 @@ func chooseDC(nodes map[string]int, want string) (localDC, error) {
 
 // connect opens a session. The driver's own call cannot be cancelled. If ctx ends first, the session is closed in the
 // background once it opens.
-func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*gocql.Session, error) {
-	cl, err := cfg.cluster(keyspace, dataCentre)
-	if err != nil {
-		return nil, err
-	}
+func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
 	type opened struct {
-		session *gocql.Session
+		session *connection
 		err     error
 	}
 	done := make(chan opened, 1)
 	go func() {
-		session, err := cl.CreateSession()
+		session, err := openSession(ctx, cfg, keyspace, dataCentre)
 		done <- opened{session, err}
 	}()
 	select {
 	case o := <-done:
-		if o.err != nil {
-			return nil, fmt.Errorf("cassandra: cannot use any of %s: %s", strings.Join(cfg.Hosts, ", "), cfg.explainConnectError(o.err))
-		}
-		return o.session, nil
+		return o.session, o.err
 	case <-ctx.Done():
 		go func() {
 			if o := <-done; o.session != nil {
@@ -120,6 +86,82 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*go
 		}()
 		return nil, fmt.Errorf("cassandra: connect to %s: %w", strings.Join(cfg.Hosts, ", "), ctx.Err())
 	}
+}
+
+// openSession first gives each contact point only startPatience, because the driver tries them one after the other. If
+// that was too short, it tries again with the whole timeout.
+func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
+	c := &connection{cfg: cfg, addresses: newAddressBook()}
+	d, err := newDialer(cfg, c.addresses)
+	if err != nil {
+		return nil, err
+	}
+	d.hurried.Store(cfg.Timeout > startPatience)
+	err = c.open(d, keyspace, dataCentre)
+	d.hurried.Store(false)
+	if err != nil && d.gaveUp.Load() && ctx.Err() == nil {
+		err = c.open(d, keyspace, dataCentre)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cassandra: cannot use any of %s: %s", strings.Join(cfg.Hosts, ", "), c.explainOpen(err))
+	}
+	return c, nil
+}
+
+// open makes one attempt to create the session. Without a data centre, the session uses all hosts in turn.
+func (c *connection) open(d *dialer, keyspace, dataCentre string) (err error) {
+	order := gocql.RoundRobinHostPolicy()
+	if dataCentre != "" {
+		order = replicasFirst(dataCentre)
+	}
+	c.policy = newAvoidPolicy(order)
+	c.hosts = newHostList(c.policy, c.addresses)
+	cl := c.cfg.cluster(keyspace)
+	cl.PoolConfig.HostSelectionPolicy = c.hosts
+	cl.HostDialer, cl.ConnectObserver = d, d
+	cl.AddressTranslator, cl.Port = c.addresses, portUnknown
+	cl.HostFilter = gocql.HostFilterFunc(func(host *gocql.HostInfo) bool {
+		c.addresses.keepWorkingAddress(host)
+		return dataCentre == "" || host.DataCenter() == dataCentre
+	})
+	c.Session, err = cl.CreateSession()
+	return err
+}
+
+// explainOpen says why a session did not open. The driver's error has at most the last host's cause, and no address.
+func (c *connection) explainOpen(err error) string {
+	causes := c.connectFailures()
+	last := c.cfg.explainConnectError(err)
+	if !slices.ContainsFunc(causes, func(cause string) bool { return strings.HasSuffix(cause, last) }) {
+		causes = slices.Insert(causes, 0, last)
+	}
+	return strings.Join(causes, "; ")
+}
+
+// connectFailures lists the addresses that cannot be reached, each with its cause.
+func (c *connection) connectFailures() []string {
+	var causes []string
+	for address, err := range c.addresses.allFailures() {
+		cause := c.cfg.explainConnectError(err)
+		if !strings.Contains(cause, address) {
+			cause = address + ": " + cause
+		}
+		causes = append(causes, cause)
+	}
+	slices.Sort(causes)
+	return causes
+}
+
+// nameHost adds the host to the error of a request. If no host had a connection, it adds why.
+func (c *connection) nameHost(err error) error {
+	if errors.Is(err, gocql.ErrNoConnections) {
+		causes := strings.Join(c.connectFailures(), "; ")
+		return fmt.Errorf("%w: %s", err, cmp.Or(causes, "connecting to "+addressesOf(c.hosts.all())))
+	}
+	if address, found := c.policy.sourceOf(err); found {
+		return fmt.Errorf("host %s: %w", address, err)
+	}
+	return err
 }
 
 // connectHints maps parts of the driver's error messages to advice. The driver has no typed errors for these.

@@ -96,7 +96,7 @@ func rawSession(t testing.TB, cfg Config) *gocql.Session {
 		t.Fatal(err)
 	}
 	t.Cleanup(session.Close)
-	return session
+	return session.Session
 }
 
 func mustExec(t testing.TB, session *gocql.Session, stmt string, args ...any) {

@@ -110,7 +110,7 @@ func (s *Store) Health(context.Context) store.Health {
 	case idle && s.health.probing.CompareAndSwap(false, true):
 		s.startProbe(func(error) { s.health.probing.Store(false) })
 	}
-	return store.Health{Err: err}
+	return store.Health{Err: err, Avoided: s.session.policy.avoided()}
 }
 
 // startProbe calls done with the outcome of a probe. It waits for no other request; the driver's timeout bounds it.
@@ -121,7 +121,12 @@ func (s *Store) startProbe(done func(error)) {
 	}
 	go func() {
 		defer s.end()
-		done(s.probe(context.Background()))
+		avoided := len(s.session.policy.avoided())
+		err := s.probe(context.Background())
+		if err != nil && len(s.session.policy.avoided()) > avoided { // the probe may have gone to the faulty host
+			err = s.probe(context.Background())
+		}
+		done(err)
 	}()
 }
 

@@ -78,68 +78,6 @@ func TestHealthConfirmsFailures(t *testing.T) {
 	}
 }
 
-// hostsInOrder is a policy that has the same hosts in the same order for every request.
-type hostsInOrder struct {
-	gocql.HostSelectionPolicy
-	hosts []*gocql.HostInfo
-}
-
-type fakeHost struct{ host *gocql.HostInfo }
-
-func (h fakeHost) Info() *gocql.HostInfo { return h.host }
-func (h fakeHost) Mark(error)            {}
-
-func (p hostsInOrder) Pick(gocql.ExecutableQuery) gocql.NextHost {
-	left := p.hosts
-	return func() gocql.SelectedHost {
-		if len(left) == 0 {
-			return nil
-		}
-		h := left[0]
-		left = left[1:]
-		return fakeHost{h}
-	}
-}
-
-// TestSilentHostComesLast: a replica that did not answer in time is not asked first again, and every other error changes nothing.
-func TestSilentHostComesLast(t *testing.T) {
-	var hosts []*gocql.HostInfo
-	for _, id := range []string{"a", "b", "c"} {
-		h := &gocql.HostInfo{}
-		h.SetHostID(id)
-		hosts = append(hosts, h)
-	}
-	p := newAvoidPolicy(hostsInOrder{hosts: hosts})
-	order := func() (ids string) {
-		next := p.Pick(nil)
-		for h := next(); h != nil; h = next() {
-			ids += h.Info().HostID()
-		}
-		return ids
-	}
-	mark := func(err error) { p.Pick(nil)().Mark(err) } // reports a result for the first host
-	mark(errors.New("overloaded"))
-	mark(nil)
-	if got := order(); got != "abc" {
-		t.Fatalf("order %s, want abc", got)
-	}
-	mark(gocql.ErrTimeoutNoResponse)
-	if got := order(); got != "bca" {
-		t.Fatalf("order %s, want the silent host last", got)
-	}
-	mark(gocql.ErrTimeoutNoResponse)
-	mark(gocql.ErrTimeoutNoResponse)
-	if got := order(); got != "abc" {
-		t.Fatalf("order %s, want the first order again: all are silent", got)
-	}
-	p.until["a"] = p.until["a"].Add(-avoidFor)
-	p.until["b"] = p.until["b"].Add(-2 * avoidFor)
-	p.until["c"] = p.until["c"].Add(-2 * avoidFor)
-	if got := order(); got != "abc" || len(p.until) != 0 {
-		t.Fatalf("order %s, %v are still avoided after %v", got, p.until, avoidFor)
-	}
-}
-
 // TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
 func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -1,38 +1,44 @@
 package cassandra
 
 import (
-	"errors"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/gocql/gocql"
+
+	"github.com/placed-board/placed/store"
 )
 
-// avoidFor is how long a host is tried last after it did not answer in time.
-const avoidFor = 10 * time.Second
+// failuresKept is how many failed requests are remembered with their hosts. The error of an older one names no host.
+const failuresKept = 64
 
-// avoidPolicy tries hosts that recently timed out last. A frozen or unreachable Cassandra node keeps its connections
-// for about 20 s, and the driver sends all requests for a partition to one replica. Without this policy, requests for a
-// third of the board would keep timing out for that long.
+// avoidPolicy tries faulty hosts last. The driver sends all requests for a partition to its first replica, as long as
+// it has a connection there. Without this policy, one faulty Cassandra node of three would stop a third of the board.
 type avoidPolicy struct {
 	gocql.HostSelectionPolicy
 
-	mu    sync.Mutex // guards until
-	until map[string]time.Time
+	mu       sync.Mutex // guards what follows
+	judge    hostJudge
+	failures []hostFailure // the newest last
 }
 
+// hostFailure is a request that failed.
+type hostFailure struct{ address, message string }
+
 func newAvoidPolicy(p gocql.HostSelectionPolicy) *avoidPolicy {
-	return &avoidPolicy{HostSelectionPolicy: p, until: map[string]time.Time{}}
+	return &avoidPolicy{HostSelectionPolicy: p, judge: hostJudge{}}
 }
 
 // Pick implements gocql.HostSelectionPolicy. It keeps the order of the wrapped policy, but moves avoided hosts to the
-// end.
+// end. The driver goes on to the next host only if it has no connection, so it never sends a request twice.
 func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	next := a.HostSelectionPolicy.Pick(q)
 	var last []gocql.SelectedHost
 	return func() gocql.SelectedHost {
 		for host := next(); host != nil; host = next() {
-			if !a.avoided(host.Info()) {
+			if !a.comesLast(host.Info()) {
 				return markedHost{host, a}
 			}
 			last = append(last, host)
@@ -46,29 +52,104 @@ func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	}
 }
 
-func (a *avoidPolicy) avoided(host *gocql.HostInfo) bool {
+func (a *avoidPolicy) comesLast(host *gocql.HostInfo) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	until, found := a.until[host.HostID()]
-	if found && time.Now().After(until) {
-		delete(a.until, host.HostID())
-		return false
-	}
-	return found
+	return a.judge.comesLast(host)
 }
 
-// markedHost reports timeouts to its policy.
+// startRound judges the probes so far, and returns which of the ring's hosts to probe next.
+func (a *avoidPolicy) startRound(hosts []*gocql.HostInfo) []*gocql.HostInfo {
+	if len(hosts) == 1 { // there is nothing to choose
+		hosts = nil
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now()
+	a.judge.setHosts(hosts)
+	a.judge.review(now)
+	return a.judge.startProbes(now)
+}
+
+func (a *avoidPolicy) probeEnded(host *gocql.HostInfo, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.judge.probeEnded(time.Now(), host, err)
+}
+
+// verdict returns why a host is avoided, or "" if it is not, and the error of its last probe.
+func (a *avoidPolicy) verdict(host *gocql.HostInfo) (cause string, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if r := a.judge[host]; r != nil {
+		err = r.err
+	}
+	return a.judge.cause(host), err
+}
+
+// avoided returns the value of store.Health.Avoided.
+func (a *avoidPolicy) avoided() []store.AvoidedHost {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var list []store.AvoidedHost
+	for host := range a.judge {
+		if cause := a.judge.cause(host); cause != "" {
+			list = append(list, store.AvoidedHost{Address: host.ConnectAddressAndPort(), Cause: cause})
+		}
+	}
+	slices.SortFunc(list, func(x, y store.AvoidedHost) int { return strings.Compare(x.Address, y.Address) })
+	return list
+}
+
+func (a *avoidPolicy) requestFailed(host *gocql.HostInfo, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.judge.requestFailed(time.Now(), host, err)
+	a.failures = append(a.failures, hostFailure{host.ConnectAddressAndPort(), err.Error()})
+	if len(a.failures) > failuresKept {
+		a.failures = a.failures[1:]
+	}
+}
+
+// sourceOf returns the address of the host that last failed with err. It compares messages, because some of the
+// driver's errors are not comparable.
+func (a *avoidPolicy) sourceOf(err error) (address string, found bool) {
+	message := err.Error()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, failure := range slices.Backward(a.failures) {
+		if failure.message == message {
+			return failure.address, true
+		}
+	}
+	return "", false
+}
+
+// markedHost reports errors to its policy.
 type markedHost struct {
 	gocql.SelectedHost
 	policy *avoidPolicy
 }
 
-// Mark implements gocql.SelectedHost.
+// Mark implements gocql.SelectedHost. The driver passes nil if the caller's context has ended.
 func (h markedHost) Mark(err error) {
 	h.SelectedHost.Mark(err)
-	if errors.Is(err, gocql.ErrTimeoutNoResponse) {
-		h.policy.mu.Lock()
-		defer h.policy.mu.Unlock()
-		h.policy.until[h.Info().HostID()] = time.Now().Add(avoidFor)
+	if err != nil {
+		h.policy.requestFailed(h.Info(), err)
 	}
+}
+
+// replicasFirst returns a policy that picks a partition's replicas in the ring's order, then the other local hosts.
+// It must not shuffle them: after the replication factor is raised, the new replicas are empty until a repair.
+func replicasFirst(dataCentre string) gocql.HostSelectionPolicy {
+	return gocql.TokenAwareHostPolicy(nilSafePolicy{gocql.DCAwareRoundRobinPolicy(dataCentre)})
+}
+
+// nilSafePolicy prevents a panic. While the only host changes its address, the ring is empty, and the token-aware
+// policy asks whether a nil host is local.
+type nilSafePolicy struct{ gocql.HostSelectionPolicy }
+
+// IsLocal implements gocql.HostSelectionPolicy.
+func (p nilSafePolicy) IsLocal(host *gocql.HostInfo) bool {
+	return host != nil && p.HostSelectionPolicy.IsLocal(host)
 }

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/gocql/gocql"
+	"sync"
 
 	"github.com/placed-board/placed/store"
 )
@@ -22,9 +21,10 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = checkSchema(ctx, bootstrap, cfg.Keyspace)
+	schemaCtx, _ := newSchemaAgreement(ctx, bootstrap)
+	err = checkSchema(schemaCtx, bootstrap.Session, cfg.Keyspace)
 	if err == nil {
-		err = checkReplication(ctx, bootstrap, &cfg, dc)
+		err = checkReplication(schemaCtx, bootstrap.Session, &cfg, dc)
 	}
 	bootstrap.Close()
 	if err != nil {
@@ -35,28 +35,53 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		return nil, err
 	}
 	s := newStore(session, &cfg, dc.name)
-	if err := errors.Join(s.prepare(ctx), s.checkBoard(ctx)); err != nil {
-		session.Close()
-		return nil, err
+	s.prober.start(ctx)
+	err = s.prepare(ctx)
+	if err == nil {
+		err = s.checkBoard(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-// prepare prepares the statements on shards and journals, so that even the first commit takes one request. It also
-// makes the driver look up their partition keys. The driver would do that on first use, but caches a failure forever
-// and then cannot route to replicas.
+// prepareTries is how often Open tries to prepare a statement, each time on a random host.
+const prepareTries = 3
+
+// preparedAtOpen lists the statements that a running board uses.
+var preparedAtOpen = []string{
+	shardHead, shardFirst, shardUpdate, shardRowWrite, shardRow, shardPage, claimInsert, claimUpdate,
+	journalHead, journalFirst, journalUpdate, journalRowWrite, journalPage,
+	blockInsert, blockSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
+	boardRead, formatWrite, serialRead,
+}
+
+// prepare makes the driver look up the statements' partition keys. It would do that on first use, but on any host, even
+// an avoided one. And if it has no connection then, it caches the failure forever and cannot route to replicas.
 func (s *Store) prepare(ctx context.Context) error {
-	for _, stmt := range []string{
-		shardHead, shardFirst, shardUpdate, shardRowWrite, shardRow,
-		journalHead, journalFirst, journalUpdate, journalRowWrite, journalPage,
-	} {
-		b := s.session.NewBatch(gocql.LoggedBatch).WithContext(ctx)
-		b.Query(s.cql(stmt), make([]any, strings.Count(stmt, "?"))...)
-		if _, err := b.GetRoutingKey(); err != nil {
+	errs := make([]error, len(preparedAtOpen))
+	var preparing sync.WaitGroup
+	for i, stmt := range preparedAtOpen {
+		preparing.Go(func() { errs[i] = s.prepareStatement(ctx, stmt) })
+	}
+	preparing.Wait()
+	for _, err := range errs {
+		if err != nil {
 			return fmt.Errorf("cassandra: prepare the statements: %s", oneLine(err.Error()))
 		}
 	}
 	return nil
+}
+
+func (s *Store) prepareStatement(ctx context.Context, stmt string) (err error) {
+	q := s.query(ctx, stmt, make([]any, strings.Count(stmt, "?"))...)
+	for range prepareTries {
+		if _, err = q.GetRoutingKey(); err == nil {
+			break
+		}
+	}
+	return err
 }
 
 // checkBoard rejects a board with an unknown format, another data centre or another serial consistency.

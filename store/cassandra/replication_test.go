@@ -1,7 +1,6 @@
 package cassandra
 
 import (
-	"maps"
 	"strings"
 	"testing"
 )
@@ -23,14 +22,6 @@ func TestDataCentres(t *testing.T) {
 		if dc.name != c.want || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
 			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.wantText)
 		}
-	}
-	found := &hostList{centres: map[string]string{}}
-	for id, centre := range map[string]string{"a": "east", "b": "east", "c": "west"} {
-		found.add(id, centre)
-		found.add(id, centre) // as the driver does when it refreshes its hosts
-	}
-	if got := found.count(); !maps.Equal(got, map[string]int{"east": 2, "west": 1}) {
-		t.Errorf("hosts by data centre: %v", got)
 	}
 	east := localDC{name: "east", nodes: 3, centres: []string{"east", "west"}}
 	const nts, simple = "org.apache.cassandra.locator.NetworkTopologyStrategy", "org.apache.cassandra.locator.SimpleStrategy"

@@ -81,8 +81,9 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
+	ctx, agreement := newSchemaAgreement(ctx, session)
 	var statements []string
-	switch exists, err := keyspaceExists(ctx, session, cfg.Keyspace); {
+	switch exists, err := keyspaceExists(ctx, session.Session, cfg.Keyspace); {
 	case err != nil:
 		return err
 	case !exists: // even with IF NOT EXISTS, the statement needs CREATE on all keyspaces
@@ -90,42 +91,42 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	case cfg.Replication != "" && cfg.Log != nil:
 		cfg.Log.Warn("--cassandra-replication changed nothing: the keyspace already exists and keeps its replication", "keyspace", cfg.Keyspace)
 	}
-	for _, t := range tables {
-		s := fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s.%s (%s)", cfg.Keyspace, t.name, t.columns)
-		if t.options != "" {
-			s += " WITH " + t.options
-		}
-		statements = append(statements, s)
-	}
-	if err := changeSchema(ctx, session, cfg.Keyspace, statements); err != nil {
-		return err
-	}
-	found, err := findColumns(ctx, session, cfg.Keyspace)
+	found, err := findColumns(ctx, session.Session, cfg.Keyspace)
 	if err != nil {
 		return err
 	}
-	statements = nil
 	for _, t := range tables {
-		for c, typ := range t.columnTypes() {
-			if found[t.name][c] == "" && slices.Contains(t.added, c) {
-				statements = append(statements, fmt.Sprintf("ALTER TABLE %s.%s ADD IF NOT EXISTS %s %s", cfg.Keyspace, t.name, c, typ))
-			}
-		}
+		statements = append(statements, t.missing(cfg.Keyspace, found[t.name])...)
 	}
-	return changeSchema(ctx, session, cfg.Keyspace, statements)
-}
-
-// changeSchema runs statements in order, and waits for schema agreement after each.
-func changeSchema(ctx context.Context, session *gocql.Session, keyspace string, statements []string) error {
 	for _, s := range statements {
-		if err := session.Query(s).WithContext(ctx).Exec(); err != nil {
-			return fmt.Errorf("cassandra: create the schema of keyspace %s: %s", keyspace, oneLine(err.Error()))
+		err := session.Query(s).WithContext(ctx).Exec()
+		if err == nil {
+			err = agreement.await(ctx)
 		}
-		if err := session.AwaitSchemaAgreement(ctx); err != nil {
-			return fmt.Errorf("cassandra: create the schema of keyspace %s: the nodes do not agree: %s", keyspace, oneLine(err.Error()))
+		if err != nil {
+			return fmt.Errorf("cassandra: create the schema of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
 		}
 	}
 	return nil
+}
+
+// missing returns the statements that create or complete the table. found has the types of its existing columns.
+func (t *table) missing(keyspace string, found map[string]string) []string {
+	if found == nil {
+		s := fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s.%s (%s)", keyspace, t.name, t.columns)
+		if t.options != "" {
+			s += " WITH " + t.options
+		}
+		return []string{s}
+	}
+	var statements []string
+	for c, typ := range t.columnTypes() {
+		if found[c] == "" && slices.Contains(t.added, c) {
+			s := fmt.Sprintf("ALTER TABLE %s.%s ADD IF NOT EXISTS %s %s", keyspace, t.name, c, typ)
+			statements = append(statements, s)
+		}
+	}
+	return statements
 }
 
 // findColumns returns the types of all columns, by table and name.

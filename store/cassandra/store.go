@@ -11,7 +11,7 @@
 // store.ErrUnknown, and the caller sends the same commit again until the outcome is known. The store itself never
 // repeats one.
 //
-// Begin with the tables in schema.go, then read commit.go.
+// Begin with the tables in schema.go, then read commit.go. host_judge.go decides which Cassandra hosts to avoid.
 package cassandra
 
 import (
@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -40,7 +41,7 @@ const (
 
 // Store is a store.Store over a Cassandra keyspace.
 type Store struct {
-	session       *gocql.Session
+	session       *connection
 	keyspace      string
 	dataCentre    string
 	serial        gocql.SerialConsistency
@@ -51,6 +52,9 @@ type Store struct {
 	scans    semaphore
 	reads    semaphore
 	health   health
+
+	prober  *hostProber
+	probeID uint64 // random; see probeHost
 
 	metrics         *metrics
 	log             *slog.Logger
@@ -69,8 +73,8 @@ var (
 	_ store.ConfirmedReader = (*Store)(nil)
 )
 
-func newStore(session *gocql.Session, cfg *Config, dataCentre string) *Store {
-	return &Store{
+func newStore(session *connection, cfg *Config, dataCentre string) *Store {
+	s := &Store{
 		session:       session,
 		keyspace:      cfg.Keyspace,
 		dataCentre:    dataCentre,
@@ -83,7 +87,10 @@ func newStore(session *gocql.Session, cfg *Config, dataCentre string) *Store {
 		metrics:       newMetrics(cfg.Metrics),
 		log:           cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
 		journals:      map[store.Partition]progress{},
+		probeID:       rand.Uint64(),
 	}
+	s.prober = &hostProber{policy: session.policy, hosts: session.hosts.all, probe: s.probeHost, log: s.log}
+	return s
 }
 
 // semaphore limits concurrency to its capacity.
@@ -124,6 +131,7 @@ func (s *Store) Close() error {
 	s.mu.Unlock()
 	s.running.Wait()
 	if !closed {
+		s.prober.stop()
 		s.session.Close()
 	}
 	return nil
@@ -158,7 +166,7 @@ func (s *Store) request(ctx context.Context, op, what string, f func() error) er
 		return fmt.Errorf("cassandra: %s: %w", what, store.ErrNotFound)
 	}
 	if err != nil {
-		return fmt.Errorf("cassandra: %s: %w", what, err)
+		return fmt.Errorf("cassandra: %s: %w", what, s.session.nameHost(err))
 	}
 	return nil
 }

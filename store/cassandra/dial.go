@@ -1,0 +1,138 @@
+package cassandra
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gocql/gocql"
+)
+
+// dialer opens the connections of one session. The driver's own dialer checks certificates against IP addresses only,
+// and waits forever for the TLS handshake of a frozen host.
+type dialer struct {
+	timeout   time.Duration
+	tls       *tls.Config // nil: no TLS
+	contacts  []string    // Config.Hosts, with ports
+	addresses *addressBook
+
+	hurried atomic.Bool // contact points get only startPatience
+	gaveUp  atomic.Bool // a contact point needed more than that
+
+	mu    sync.Mutex        // guards what follows
+	names map[string]string // by host:port: the name for which its certificate was last verified
+	abort *time.Timer       // closes the connection to a contact point; the driver tries one at a time
+}
+
+func newDialer(cfg *Config, addresses *addressBook) (d *dialer, err error) {
+	d = &dialer{timeout: cfg.Timeout, contacts: cfg.contactPoints(), addresses: addresses, names: map[string]string{}}
+	if cfg.TLS {
+		d.tls, err = cfg.tlsConfig()
+	}
+	return d, err
+}
+
+// DialHost implements gocql.HostDialer.
+func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.DialedHost, error) {
+	hurried := d.hurried.Load() && isContactPoint(host)
+	deadline := time.Now().Add(d.timeout)
+	if hurried {
+		deadline = time.Now().Add(startPatience)
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	conn, err := d.dial(ctx, host)
+	if err != nil {
+		return nil, err
+	}
+	if hurried { // the kernel of a frozen host still accepts connections
+		d.mu.Lock()
+		d.abort = time.AfterFunc(time.Until(deadline), func() { _ = conn.Close() })
+		d.mu.Unlock()
+	}
+	return &gocql.DialedHost{Conn: conn, DisableCoalesce: d.tls != nil}, nil
+}
+
+// ObserveConnect implements gocql.ConnectObserver. The driver calls it when it has logged in, or failed to.
+func (d *dialer) ObserveConnect(attempt gocql.ObservedConnect) {
+	d.addresses.record(attempt.Host, attempt.Err)
+	if !d.hurried.Load() || !isContactPoint(attempt.Host) {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.abort != nil {
+		d.abort.Stop()
+	}
+	if time.Since(attempt.Start) >= startPatience {
+		d.gaveUp.Store(true)
+	}
+}
+
+// dial connects to a host. A contact point needs a certificate for the name that the operator gave. The ring lists only
+// IP addresses, so a host from there needs a certificate for its address or for the name of a contact point.
+func (d *dialer) dial(ctx context.Context, host *gocql.HostInfo) (net.Conn, error) {
+	address := host.ConnectAddressAndPort()
+	switch {
+	case d.tls == nil:
+		return new(net.Dialer).DialContext(ctx, "tcp", address)
+	case d.tls.ServerName != "":
+		return d.dialTLS(ctx, address, d.tls.ServerName)
+	case isContactPoint(host):
+		return d.dialTLS(ctx, address, withoutPort(host.HostnameAndPort()))
+	}
+	return d.dialRingTLS(ctx, address)
+}
+
+// dialRingTLS tries the name that worked last. If the certificate has another acceptable name, it connects again with
+// that name, so that all verification stays with crypto/tls.
+func (d *dialer) dialRingTLS(ctx context.Context, address string) (net.Conn, error) {
+	ip := withoutPort(address)
+	d.mu.Lock()
+	expected := cmp.Or(d.names[address], ip)
+	d.mu.Unlock()
+	conn, err := d.dialTLS(ctx, address, expected)
+	mismatch, found := errors.AsType[x509.HostnameError](err)
+	if !found {
+		return conn, err
+	}
+	acceptable := []string{ip}
+	for _, contact := range d.contacts {
+		if name := withoutPort(contact); net.ParseIP(name) == nil {
+			acceptable = append(acceptable, name)
+		}
+	}
+	for _, name := range acceptable {
+		if mismatch.Certificate.VerifyHostname(name) == nil {
+			return d.dialTLS(ctx, address, name)
+		}
+	}
+	return nil, err
+}
+
+func (d *dialer) dialTLS(ctx context.Context, address, name string) (net.Conn, error) {
+	secure := tls.Dialer{Config: d.tls.Clone()}
+	secure.Config.ServerName = name
+	conn, err := secure.DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.names[address] = name
+	return conn, nil
+}
+
+func withoutPort(address string) string {
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return address
+	}
+	return host
+}
