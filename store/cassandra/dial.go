@@ -27,7 +27,7 @@ type dialer struct {
 
 	mu    sync.Mutex        // guards what follows
 	names map[string]string // by host:port: the name for which its certificate was last verified
-	abort *time.Timer       // closes the connection to a contact point; the driver tries one at a time
+	abort *time.Timer       // interrupts the login at a contact point; the driver tries one at a time
 }
 
 func newDialer(cfg *Config, addresses *addressBook) (d *dialer, err error) {
@@ -51,9 +51,11 @@ func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.Dia
 	if err != nil {
 		return nil, err
 	}
-	if hurried { // the kernel of a frozen host still accepts connections
+	if hurried {
+		// The kernel of a frozen host still accepts connections, so the login needs a limit too. If we closed the
+		// connection, the driver's own Close would fail, and it would reconnect in the middle of its start.
 		d.mu.Lock()
-		d.abort = time.AfterFunc(time.Until(deadline), func() { _ = conn.Close() })
+		d.abort = time.AfterFunc(time.Until(deadline), func() { _ = conn.SetReadDeadline(time.Now()) })
 		d.mu.Unlock()
 	}
 	return &gocql.DialedHost{Conn: conn, DisableCoalesce: d.tls != nil}, nil
