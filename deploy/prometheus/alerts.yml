@@ -1,5 +1,8 @@
 # Alerts of placed. Each has a section in docs/alerts.md: what it means, what to look at, what to do.
 # severity: page wakes somebody, ticket waits for the morning. Everything assumes that the job is called placed.
+# Scrape at least every 30 seconds.
+#
+# One burst keeps a rate up for its whole range. So a rule about a lasting problem needs a "for" longer than its range.
 groups:
   - name: placed
     rules:
@@ -13,24 +16,50 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.instance }} does not serve placements ({{ $labels.reason }})"}
+      - alert: PlacedMachineFaulty
+        # A flapping machine changes its fault, and looks healthy in between. Neither may restart the two minutes.
+        expr: max by (job) (max_over_time(placed_faulty_machines[1m])) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations: {summary: "a machine is faulty: placed ctl cluster status names it"}
+      - alert: PlacedWarning
+        # Warnings come and go, so the rule adds up their seconds within an hour. It allows more if members have
+        # changed, because each restart can make a worker fail briefly. The last line ends the alert after a repair.
+        expr: |
+          (
+            5 * count_over_time((placed_warnings > 0)[1h:5s]) > 180
+            or (
+              5 * count_over_time((placed_warnings > 0)[1h:5s]) > 30
+              unless on (job) changes(placed_cluster_view_changes_total[65m]) > 0
+            )
+          )
+          and max_over_time(placed_warnings[15m]) > 0
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.instance }} has warned: see placed ctl status, or its log"}
+      - alert: PlacedVersionsDiffer
+        expr: count by (job) (count by (job, version) (last_over_time(placed_build_info[2m]))) > 1
+        for: 1h
+        labels: {severity: ticket}
+        annotations: {summary: "the nodes run {{ $value }} different versions"}
       - alert: PlacedPlacementsFail
         expr: |
           sum(rate(placed_placements_total{result=~"busy|store|unknown|loading|clock"}[2m]))
             > 0.01 * sum(rate(placed_placements_total[2m]))
-        for: 2m
+        for: 3m
         labels: {severity: page}
         annotations: {summary: "{{ $value | humanize }} placements a second fail on the server side"}
       - alert: PlacedStoreSlow
         expr: |
-          histogram_quantile(0.99, sum by (instance, op, le) (rate(placed_store_operation_duration_seconds_bucket[5m]))) > 0.5
+          histogram_quantile(0.99,
+            sum by (instance, op, le) (rate(placed_store_operation_duration_seconds_bucket[3m]))) > 0.5
         for: 5m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.op }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99)"}
       - alert: PlacedStoreErrors
         expr: |
-          sum by (instance) (increase(placed_store_errors_total[5m]))
-            + sum by (instance) (increase(placed_store_commits_total{outcome="unknown"}[5m])) > 10
-        for: 2m
+          sum by (instance) (increase(placed_store_errors_total[2m]))
+            + sum by (instance) (increase(placed_store_commits_total{outcome="unknown"}[2m])) > 5
+        for: 3m
         labels: {severity: page}
         annotations: {summary: "requests of {{ $labels.instance }} to the store fail"}
       - alert: PlacedStoreQueue
@@ -53,7 +82,7 @@ groups:
         annotations: {summary: "the background worker {{ $labels.worker }} of {{ $labels.instance }} fails"}
       - alert: PlacedFanoutSlow
         expr: |
-          histogram_quantile(0.99, sum by (instance, le) (rate(placed_fanout_round_seconds_bucket[5m]))) > 0.25
+          histogram_quantile(0.99, sum by (instance, le) (rate(placed_fanout_round_seconds_bucket[3m]))) > 0.25
         for: 5m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to hand a frame to its sessions"}
@@ -63,32 +92,40 @@ groups:
         labels: {severity: ticket}
         annotations: {summary: "{{ $value | humanize }} sessions of {{ $labels.instance }} read too slowly"}
       - alert: PlacedViewsDiffer
+        # Nodes are scraped at different moments, so single samples differ whenever a member joins or leaves.
         expr: |
-          max by (job) (sum by (job, instance) (placed_cluster_members)) != min by (job) (sum by (job, instance) (placed_cluster_members))
+          max by (job) (min_over_time(sum by (job, instance) (placed_cluster_members)[30s:5s]))
+            > min by (job) (max_over_time(sum by (job, instance) (placed_cluster_members)[30s:5s]))
         for: 1m
         labels: {severity: page}
         annotations: {summary: "the nodes see different members: one of them sees {{ $value | humanize }}"}
       - alert: PlacedViewUnstable
-        expr: increase(placed_cluster_view_changes_total[10m]) > 10
+        # A member that announces its stop is not lost. The second line finds one that does so in a loop.
+        expr: |
+          increase(placed_cluster_lost_members_total[5m]) > 0
+            or changes(process_start_time_seconds{job="placed"}[15m]) > 6
         for: 10m
         labels: {severity: ticket}
-        annotations: {summary: "members come and go for {{ $labels.instance }}: {{ $value | humanize }} times in 10 minutes"}
+        annotations: {summary: "members come and go for {{ $labels.instance }}, or it keeps restarting"}
       - alert: PlacedNodePauses
-        expr: increase(placed_cluster_pauses_total[15m]) > 2
+        expr: increase(placed_cluster_pauses_total[15m]) > 2.5 # increase extrapolates two pauses to just over 2
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} keeps pausing"}
       - alert: PlacedMessagesDropped
-        expr: sum by (instance) (rate(placed_cluster_dropped_total{reason="full"}[5m])) > 0
-        for: 2m
+        expr: sum by (instance) (rate(placed_cluster_dropped_total{reason="full"}[2m])) > 0
+        for: 3m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.instance }} drops messages: another node does not keep up"}
       - alert: PlacedStrangers
-        expr: sum by (instance, what) (increase(placed_cluster_refused_total[10m])) > 0
-        for: 10m
+        expr: sum by (instance, what) (increase(placed_cluster_refused_total[5m])) > 0
+        for: 15m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} refuses contacts from outside the cluster ({{ $labels.what }})"}
       - alert: PlacedOwnersDuel
-        expr: sum by (instance) (increase(placed_partition_reloads_total[10m])) > 20
+        # Handovers reload partitions too, but they follow a change of the members.
+        expr: |
+          sum by (instance) (increase(placed_partition_reloads_total[3m])) > 6
+            unless on (instance) changes(placed_cluster_view_changes_total[3m]) > 0
         for: 10m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} keeps losing partitions to another node"}
@@ -127,7 +164,7 @@ groups:
         annotations: {summary: "the limit {{ $labels.limit }} of {{ $labels.instance }} turns people away"}
       - alert: PlacedAbuse
         expr: |
-          sum by (instance) (rate(placed_ws_bad_messages_total{reason=~"flood|malformed|websocket|too_big|text"}[5m])) > 20
+          sum by (instance) (rate(placed_ws_bad_messages_total{reason=~"flood|malformed|websocket|too_big|text"}[3m])) > 20
         for: 5m
         labels: {severity: ticket}
         annotations: {summary: "{{ $value | humanize }} invalid messages a second reach {{ $labels.instance }}"}
