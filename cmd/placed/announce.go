@@ -40,6 +40,9 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	for _, warning := range c.forgottenFlags() {
 		fmt.Fprintf(s.Err, "WARNING: %s\n", warning)
 	}
+	if c.hostWarning != "" {
+		fmt.Fprintf(s.Err, "WARNING: %s\n", c.hostWarning)
+	}
 	host, port, err := net.SplitHostPort(server.Addr().String())
 	if err != nil {
 		return

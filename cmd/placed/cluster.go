@@ -32,7 +32,8 @@ type clusterFlags struct {
 	ClusterName string `default:"placed" help:"DNS name to expect in every node's certificate."`
 	Insecure    bool   `help:"Allow cluster traffic beyond loopback without keys and certificates. Anybody who reaches the ports can then join."`
 
-	shared sharedSetup
+	shared      sharedSetup
+	hostWarning string // set if ClusterHost is a name that other machines cannot use
 }
 
 // The ports of --cluster-host.
@@ -42,19 +43,21 @@ const (
 )
 
 // applyClusterHost sets the listeners between nodes that the user has not set. A node that joins with a secret finds its own host.
-func (c *clusterFlags) applyClusterHost(given map[string]bool) error {
+func (c *clusterFlags) applyClusterHost(given map[string]bool, resolver hostResolver) error {
 	if _, _, err := net.SplitHostPort(c.ClusterHost); err == nil {
 		return fmt.Errorf("--cluster-host %s is more than a host: write it like 10.0.0.1, and choose other ports with --gossip-listen and --remote-listen", c.ClusterHost)
 	}
 	if c.ClusterHost == "" && c.GossipListen == "" && len(c.Join) > 0 && c.secretGiven() {
-		conn, err := net.Dial("udp", c.Join[0]) // only looks up the route, and sends nothing
+		source, err := resolver.sourceFor(c.Join[0])
 		if err != nil {
 			return fmt.Errorf("--join %s: %w. If that address is right, give this machine's own with --cluster-host", c.Join[0], err)
 		}
-		defer conn.Close()
-		c.ClusterHost = conn.LocalAddr().(*net.UDPAddr).IP.String()
+		c.ClusterHost = source
 	}
 	if host := strings.Trim(c.ClusterHost, "[]"); host != "" {
+		if resolver.isHostnameOnLoopback(host) {
+			host = c.leaveLoopback(host, given, resolver)
+		}
 		setUnless(given["gossip-listen"], &c.GossipListen, net.JoinHostPort(host, gossipPort))
 		setUnless(given["remote-listen"], &c.RemoteListen, net.JoinHostPort(host, remotePort))
 	}

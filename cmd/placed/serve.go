@@ -81,7 +81,7 @@ func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
 	c.shared = newSharedSetup(parsed, given)
 	c.resolveMemoryLimit(memlimit.FromCgroup(os.DirFS("/")), memlimit.FromGoLimit(memlimit.GoLimit))
-	return errors.Join(c.applyDomain(given), c.applyClusterHost(given), c.cleanBackupTo())
+	return errors.Join(c.applyDomain(given), c.applyClusterHost(given, systemResolver()), c.cleanBackupTo())
 }
 
 // useTwoThreads lets Go run two threads on a single core, unless the operator has set GOMAXPROCS.
