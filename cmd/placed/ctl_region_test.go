@@ -36,6 +36,8 @@ func TestRegionCommands(t *testing.T) {
 	if len(lines) != 5 || strings.Fields(lines[1])[0] != "2,1" || !strings.Contains(lines[1], " ms ") || !strings.HasSuffix(lines[3], ".") {
 		t.Errorf("region top: got %q, want only region 2,1 with its waiting time, and advice", lines)
 	}
+	wantContains(t, wantSuccess("region", "size", "200"), "200 (was 100)", "2 (was 6)", "blocks move")
+	wantContains(t, wantSuccess("region", "size", "200"), "nothing moves")
 	for size, want := range map[string]int{"100": 6, "200": 2} {
 		if printed := wantSuccess("region", "size", size, "--why", "a test"); !strings.Contains(printed, size) {
 			t.Errorf("region size %s: %s", size, printed)
@@ -49,7 +51,7 @@ func TestRegionCommands(t *testing.T) {
 			t.Errorf("no map in\n%s", listed)
 		}
 	}
-	for want, args := range map[string][]string{"--count 0": {"top", "-n", "0"}, "region size 150": {"size", "150", "--why", "a test"}, "--why": {"size", "200"}} {
+	for want, args := range map[string][]string{"--count 0": {"top", "-n", "0"}, "region size 150": {"size", "150", "--why", "a test"}} {
 		wantExit(t, s.ctl(append([]string{"region"}, args...)...), 2, want)
 	}
 }

@@ -101,12 +101,31 @@ func (c regionTop) Run(ctx context.Context, root *Command, s *terminal.Streams) 
 
 type regionSize struct {
 	Size int    `arg:"" help:"Side length of a region in tiles, a multiple of 100."`
-	Why  string `required:"" help:"Note for the settings history."`
+	Why  string `help:"Note for the settings history."`
 }
 
 // Run changes the region size.
 func (c regionSize) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
+	change := client.SettingsChange{Patch: &board.SettingsPatch{RegionSize: &c.Size}, Why: c.Why}
+	var oldSize int
+	noteSize := func(current *board.Settings, _ *client.SettingsChange) error {
+		oldSize = current.RegionSize
+		return nil
+	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
-		return changeSettings(ctx, a, client.SettingsChange{Patch: &board.SettingsPatch{RegionSize: &c.Size}, Why: c.Why}, nil)
-	}, printSettings)
+		return changeSettings(ctx, a, change, noteSize)
+	}, func(w *tabwriter.Writer, r board.SettingsRecord) { printResize(w, oldSize, &r.Settings) })
+}
+
+// printResize says what a change of the region size moves.
+func printResize(w *tabwriter.Writer, oldSize int, s *board.Settings) {
+	if oldSize == s.RegionSize {
+		fmt.Fprintf(w, "The region size is already %d, so nothing moves.\n", oldSize)
+		return
+	}
+	regions := func(size int) int { return ((s.Width + size - 1) / size) * ((s.Height + size - 1) / size) }
+	fmt.Fprintf(w, "region size\t%d (was %d)\n", s.RegionSize, oldSize)
+	fmt.Fprintf(w, "regions\t%d (was %d)\n", regions(s.RegionSize), regions(oldSize))
+	fmt.Fprintln(w, "The blocks move to the owners of the new regions while people play. No stored data is copied.")
+	fmt.Fprintln(w, "To see the owners, run: placed ctl region list")
 }
