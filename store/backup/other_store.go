@@ -56,6 +56,12 @@ func (s Source) filesForBackup(ctx context.Context, meta store.Meta) (files []st
 	config := pebble.DefaultConfig(dir)
 	config.MemTableBytes, config.Logger = copyMemTableBytes, slog.New(slog.DiscardHandler)
 	config.Exit = func(int) {} // a failed disk ends the backup, but not the node
+	// Load checks the space too, but Create would wait for it, and so keep the node from stopping.
+	if free, err := pebble.Free(dir); err == nil && free < uint64(config.MinFreeBytes) {
+		full := fmt.Errorf("%w: the disk of %s has only %d MiB free for a temporary copy of the board",
+			store.ErrFull, s.DataDir.Dir, free>>20)
+		return nil, nil, errors.Join(full, removeDir())
+	}
 	to, err := pebble.Open(config)
 	if err != nil {
 		return nil, nil, errors.Join(err, removeDir())

@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -67,9 +68,12 @@ type Schedule struct {
 }
 
 // NewSchedule finds the newest backup, and registers the metrics. It fails if the directory cannot be made or read.
+// A full disk is no such failure, because the node must still start. The first backup then reports it.
 func NewSchedule(config ScheduleConfig) (*Schedule, error) {
 	s := &Schedule{config: config}
-	if err := s.tidy(math.MaxInt); err != nil { // a start with a wrong Keep must not delete anything yet
+	err := s.tidy(math.MaxInt) // a start with a wrong Keep must not delete anything yet
+	diskFull := errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+	if err != nil && !diskFull {
 		return nil, fmt.Errorf("directory for backups: %w", err)
 	}
 	s.due = s.newest.Add(config.Every)

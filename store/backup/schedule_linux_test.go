@@ -78,6 +78,23 @@ func TestTemporaryCopyOnAFullDisk(t *testing.T) {
 	}
 }
 
+// The engine must not open on the last bytes of a disk. It would wait for space, inside a node that serves.
+func TestTemporaryCopyOnTheLastBytes(t *testing.T) {
+	const pageBytes = 4 << 10
+	st := mem.New()
+	st.Data().Create(store.Meta{Format: store.FormatVersion})
+	for pages := 1; pages <= 8; pages++ {
+		dataDir, ok := smalldisk.Mount(t, pages*pageBytes)
+		if !ok {
+			t.Skip("no permission to mount a small disk: run the test as root")
+		}
+		err := Source{Store: st, DataDir: DataDir{dataDir}}.Write(t.Context(), io.Discard)
+		if left := fileNames(dataDir); !errors.Is(err, store.ErrFull) || len(left) > 0 {
+			t.Errorf("%d free pages: got %v and files %q, want ErrFull and none", pages, err, left)
+		}
+	}
+}
+
 // putNoise stores a blob that does not compress.
 func putNoise(t *testing.T, st store.Store, bytes int) {
 	t.Helper()
