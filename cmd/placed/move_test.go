@@ -115,13 +115,16 @@ func TestMoveBetweenStores(t *testing.T) {
 	mustRun(t, "backup", first, "--admin", s.admin, "--data-dir", s.dir)
 	s.stop()
 
-	restore := slices.Concat([]string{"restore", first, "--data-dir", dir}, keyspace)
+	restore := slices.Concat([]string{"restore", first, "--data-dir", s.dir}, keyspace)
 	mustRun(t, append(restore, "--create-schema")...)
+	wantOldBoardRefused(t, s.dir)
 	wantBoardExists(t, restore)
 	if format := formatOf(t, keyspace); format == store.FormatVersion {
 		t.Errorf("the keyspace has format %d, so 0.2.0 would serve it and misread the stamp", format)
 	}
-	onCassandra := serve(t, keyspace...)
+	serve(t, "--data-dir", s.dir).stop() // makes the embedded board the current one again
+	onCassandra := serve(t, append(keyspace, "--data-dir", s.dir)...)
+	wantOldBoardRefused(t, s.dir)
 	wantSame(onCassandra)
 	mustRun(t, slices.Concat([]string{"backup", second, "--data-dir", dir}, keyspace)...)
 	wantSame(serveBackup(t, second))

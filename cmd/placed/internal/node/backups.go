@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -28,5 +29,17 @@ func (n *Node) scheduleBackups(context.Context) error {
 		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept",
 		Round: schedule.BackUpWhenDue,
 	})
+	return nil
+}
+
+// markEmbeddedBoard tells placed backup and placed export whether people play on the board in the data directory.
+// It is the last step, so that a start that fails changes nothing.
+func (n *Node) markEmbeddedBoard(context.Context) error {
+	switch {
+	case n.config.isEdge() || n.config.Store == storeCassandra:
+		datadir.MarkMoved(n.config.DataDir, n.log)
+	case n.config.Store == storePebble:
+		datadir.MarkCurrent(n.config.DataDir, n.log)
+	}
 	return nil
 }

@@ -75,6 +75,7 @@ func Start(ctx context.Context, config Config, deps Deps, state *State) (*Node, 
 		n.listen,
 		n.startContinuousBackup,
 		n.startWorkers,
+		n.markEmbeddedBoard,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

@@ -58,6 +58,10 @@ func (c *BackupCommand) Run(ctx context.Context, s *terminal.Streams, version Ve
 	if _, err := os.Stat(dir.Board()); c.Admin == "" && err == nil {
 		st, err := datadir.OpenForBackup(c.DataDir, s.Err)
 		if err == nil {
+			const flags = "--admin " + ctl.DefaultAdminURL + ", or --store cassandra with its flags"
+			if err := datadir.CheckCurrent(c.DataDir, flags); err != nil {
+				return errors.Join(err, st.Close())
+			}
 			return saveFrom(st)
 		}
 		if !errors.Is(err, store.ErrLocked) {

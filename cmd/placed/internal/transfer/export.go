@@ -271,6 +271,9 @@ func (c *ExportCommand) source(ctx context.Context, s *terminal.Streams) (export
 	if err != nil {
 		return nil, err
 	}
+	if err := datadir.CheckCurrent(c.DataDir, "--admin "+ctl.DefaultAdminURL); err != nil {
+		return nil, errors.Join(err, st.Close())
+	}
 	local := &localSource{store: st}
 	if c.Names || c.Public {
 		local.people, err = people.Open(ctx, people.Config{Store: st, Log: slog.New(slog.DiscardHandler)})

@@ -83,6 +83,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	if err != nil {
 		return err
 	}
+	datadir.MarkMoved(c.DataDir, request.Log)
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(result.Manifest.AtMs), c.serveFlags())
 	c.printReport(s.Out, &result, from)
