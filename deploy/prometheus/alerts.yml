@@ -153,6 +153,15 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations: {summary: "the continuous backup of {{ $labels.instance }} lacks its newest changes"}
+      - alert: PlacedBackupWarning
+        expr: |
+          max by (job, instance) (
+            max_over_time(placed_backup_warnings[2m])
+              or max_over_time(placed_worker_failing{worker=~"backups|continuous-backup"}[2m])
+          ) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.instance }} warns about its backup: see placed ctl status"}
       - alert: PlacedFileDescriptors
         expr: process_open_fds{job="placed"} > 0.8 * process_max_fds{job="placed"}
         for: 2m

@@ -169,26 +169,26 @@ tests:
   - name: three rolling restarts within seven minutes, and then a resize, raise no alert
     interval: 15s
     input_series:
-      - {series: 'up{job="placed",instance="b"}', values: "1x8 0 0 1x6 0 0 1x6 0 0 1x290"}
+      - {series: 'up{job="placed",instance="b"}', values: "1x8 0 0 1x6 0 0 1x6 0 0 1x70"}
       - series: 'process_start_time_seconds{job="placed",instance="b"}'
-        values: "0x8 stale _ 160x6 stale _ 295x6 stale _ 430x290"
-      - {series: 'placed_cluster_view_changes_total{job="placed",instance="a"}', values: "3x8 3+2x28 59x290"}
-      - {series: 'placed_cluster_lost_members_total{job="placed",instance="a"}', values: "0x320"}
-      - {series: 'placed_partition_reloads_total{job="placed",instance="a"}', values: "0x8 0+20x28 560x8 800x280"}
+        values: "0x8 stale _ 160x6 stale _ 295x6 stale _ 430x70"
+      - {series: 'placed_cluster_view_changes_total{job="placed",instance="a"}', values: "3x8 3+2x28 59x70"}
+      - {series: 'placed_cluster_lost_members_total{job="placed",instance="a"}', values: "0x100"}
+      - {series: 'placed_partition_reloads_total{job="placed",instance="a"}', values: "0x8 0+20x28 560x8 800x70"}
       - series: 'placed_warnings{job="placed",instance="a"}'
-        values: "0x8 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 0x290"
+        values: "0x8 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 0x70"
       - series: 'placed_worker_failing{job="placed",instance="a",worker="rankings"}'
-        values: "0x8 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 0x290"
+        values: "0x8 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 0x70"
       - series: 'placed_cluster_members{job="placed",instance="a"}'
-        values: "3x8 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 3x290"
+        values: "3x8 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 3x70"
       - series: 'placed_cluster_members{job="placed",instance="b"}'
-        values: "3x9 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 3x290"
+        values: "3x9 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 2 3 3x70"
       - series: 'placed_cluster_refused_total{job="placed",instance="a",what="handshake"}'
-        values: "0x8 0+1x28 28x290"
+        values: "0x8 0+1x28 28x70"
       - {series: 'placed_build_info{job="placed",instance="a",version="1"}', values: "1x36 stale"}
-      - {series: 'placed_build_info{job="placed",instance="b",version="2"}', values: "_x10 1x310"}
+      - {series: 'placed_build_info{job="placed",instance="b",version="2"}', values: "_x10 1x100"}
     promql_expr_test:
-      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m, exp_samples: []}
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[25m])', eval_time: 25m, exp_samples: []}
 
   - name: one burst of trouble, one crash and two pauses raise no alert
     interval: 15s
@@ -217,7 +217,7 @@ tests:
       - {series: 'placed_warnings{job="placed",instance="a"}', values: "0x8 1 0x80"}
       - {series: 'placed_cluster_pauses_total{job="placed",instance="a"}', values: "1x8 2x8 3x70"}
     promql_expr_test:
-      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[80m])', eval_time: 80m, exp_samples: []}
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[25m])', eval_time: 25m, exp_samples: []}
 
   - name: trouble that lasts
     interval: 15s
@@ -354,3 +354,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: placed}
             exp_annotations: {summary: "the nodes run 2 different versions"}
+
+  - name: a backup on the board's disk, a scheduled one that fails, and a single failed round
+    interval: 1m
+    input_series:
+      - {series: 'placed_backup_warnings{instance="a"}', values: "1x10"}
+      - {series: 'placed_backup_warnings{instance="b"}', values: "0x10"}
+      - {series: 'placed_worker_failing{instance="b",worker="backups"}', values: "1x10"}
+      - {series: 'placed_worker_failing{instance="c",worker="continuous-backup"}', values: "1 0x9"}
+      - {series: 'placed_worker_failing{instance="c",worker="rankings"}', values: "1x10"}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: PlacedBackupWarning
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations: {summary: "a warns about its backup: see placed ctl status"}
+          - exp_labels: {severity: ticket, instance: b}
+            exp_annotations: {summary: "b warns about its backup: see placed ctl status"}

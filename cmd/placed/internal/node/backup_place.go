@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -20,7 +21,7 @@ const (
 	LookTimeout = 2 * time.Second
 
 	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
-		"Set --backup-to to a bucket, or to a folder on another disk"
+		"If its own disk is not mounted, mount it. Otherwise set --backup-to to a bucket, or to a folder on another disk"
 )
 
 // openBackupKey opens the key before the board loads, because a memory limit may have no room for both.
@@ -39,6 +40,18 @@ type placeWatch struct {
 	looking  atomic.Bool // a look at the folder has not returned
 	sameDisk atomic.Bool // the folder is on the board's disk
 	versions atomic.Bool // the bucket keeps deleted objects
+
+	otherDiskAt atomic.Pointer[time.Time] // when the folder was last seen on another disk; nil if never
+}
+
+// unmountedFor returns how long ago the folder left another disk for the board's, or 0 if it has not.
+// Writes to the bare mount point succeed, so the sender does not count that time as being behind.
+func (w *placeWatch) unmountedFor() time.Duration {
+	otherDiskAt := w.otherDiskAt.Load()
+	if otherDiskAt == nil || !w.sameDisk.Load() {
+		return 0
+	}
+	return time.Since(*otherDiskAt)
 }
 
 // look runs call, and waits for it until LookTimeout or the end of ctx. While an earlier call hangs, it does nothing.
@@ -69,7 +82,13 @@ func (n *Node) inspectBackupPlace(ctx context.Context) {
 		}
 	}
 	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
-	watch.look(ctx, func() { note(&watch.sameDisk, datadir.SameDisk(location, n.config.DataDir), sameDiskWarning) })
+	watch.look(ctx, func() {
+		sameDisk := datadir.SameDisk(location, n.config.DataDir)
+		note(&watch.sameDisk, sameDisk, sameDiskWarning)
+		if _, err := os.Stat(location); err == nil && !sameDisk {
+			watch.otherDiskAt.Store(new(time.Now()))
+		}
+	})
 }
 
 // backupPlaceWarnings says why the place of the backup is a poor choice.

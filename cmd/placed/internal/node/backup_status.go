@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"time"
@@ -101,7 +102,7 @@ func (n *Node) exportBackupStatus() {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_seconds",
 			Help: "Age of the oldest change that the continuous backup lacks, or how late its check is; 0 if it has all.",
-		}, func() float64 { return n.backup.sender.Status().Behind.Seconds() }),
+		}, func() float64 { return max(n.backup.sender.Status().Behind, n.backup.place.unmountedFor()).Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_limit_seconds",
 			Help: "How far the continuous backup may be behind: its interval and a minute.",
@@ -110,4 +111,12 @@ func (n *Node) exportBackupStatus() {
 			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
 		}, func() float64 { return float64(n.backup.sender.Status().Sent) }),
 	)
+}
+
+// exportBackupWarnings registers the metric of backupWarnings. A node without a backup has it too.
+func (n *Node) exportBackupWarnings(context.Context) error {
+	return n.metrics.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "placed_backup_warnings",
+		Help: "Warnings of the status about the continuous backup. Failed rounds are in placed_worker_failing.",
+	}, func() float64 { return float64(len(n.backupWarnings())) }))
 }

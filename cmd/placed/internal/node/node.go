@@ -74,6 +74,7 @@ func Start(ctx context.Context, config Config, deps Deps, state *State) (*Node, 
 		n.scheduleBackups,
 		n.listen,
 		n.startContinuousBackup,
+		n.exportBackupWarnings,
 		n.startWorkers,
 		n.markEmbeddedBoard,
 	}

@@ -1,0 +1,95 @@
+//go:build integration
+
+package main
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/smalldisk"
+	"github.com/placed-board/placed/internal/testkit/testport"
+)
+
+const smallDiskBytes = 1 << 20
+
+func mountSmallDisk(t *testing.T) string {
+	t.Helper()
+	dir, ok := smalldisk.Mount(t, smallDiskBytes)
+	if !ok {
+		t.Skip("no permission to mount a small disk: run the test as root")
+	}
+	return dir
+}
+
+// fillSmallDisk leaves room for neither bytes nor new files and folders.
+func fillSmallDisk(t *testing.T, dir string) {
+	t.Helper()
+	if err := syscall.Mount("tmpfs", dir, "", syscall.MS_REMOUNT, "nr_inodes=64"); err != nil {
+		t.Fatal(err)
+	}
+	err := os.WriteFile(filepath.Join(dir, "filler"), make([]byte, smallDiskBytes), 0o600)
+	if !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("got %v, want a full disk", err)
+	}
+	for {
+		if _, err := os.MkdirTemp(dir, "filler"); err != nil {
+			return
+		}
+	}
+}
+
+// A node whose board is stored elsewhere must start again on a full disk, and take placements.
+func TestStartOnAFullDisk(t *testing.T) {
+	t.Setenv(joinSecretVariable, otherSecret)
+	restart := func(t *testing.T, flags []string, added ...string) {
+		disk := mountSmallDisk(t)
+		flags = append(flags, "--data-dir", filepath.Join(disk, "data"))
+		serve(t, flags...).stop()
+		fillSmallDisk(t, disk)
+		s := serve(t, append(flags, added...)...)
+		place(t, s.login("Ann"), client.PostRequest{X: 1, Y: 1, Colour: 3})
+		eventually(t, "Ann's tile", func() bool { return strings.Contains(s.publicBody("/api/v1/tiles/1/1"), "Ann") })
+	}
+	remote := testport.Command.Free(t)
+	member := []string{"--width=20", "--height=20", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote}
+	t.Run("edge", func(t *testing.T) {
+		serve(t, member...)
+		restart(t, []string{"--edge-of", remote})
+	})
+	t.Run("cassandra", func(t *testing.T) {
+		restart(t, slices.Concat(member, newKeyspace(t), []string{"--create-schema"}), "--backup-every=1h")
+	})
+}
+
+// Without its share, the backup goes to the mount point on the board's disk. That succeeds, but protects nothing.
+func TestUnmountedBackupShareShowsInTheMetrics(t *testing.T) {
+	share, mountPoint := mountSmallDisk(t), t.TempDir()
+	mount := func() {
+		if err := syscall.Mount(share, mountPoint, "", syscall.MS_BIND, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	unmount := func() { _ = syscall.Unmount(mountPoint, syscall.MNT_DETACH) }
+	mount()
+	t.Cleanup(unmount)
+	s := serve(t, "--width=20", "--height=20", "--public-metrics", "--backup-to", mountPoint, "--backup-to-every=1s")
+	awaitMetrics := func(behind, warnings string) {
+		t.Helper()
+		want := regexp.MustCompile(`(?s)backup_behind_seconds ` + behind + `\n.*backup_warnings ` + warnings + `\n`)
+		eventually(t, want.String(), func() bool { return want.MatchString(s.metrics()) })
+	}
+	awaitMetrics("0", "0")
+	s.paint("Ann", 0, 5) // once the backup has this tile, a whole round has seen the share
+	awaitMetrics("0", "0")
+	unmount()
+	awaitMetrics(`[2-9][\d.]*`, "1")
+	mount()
+	awaitMetrics("0", "0")
+}
