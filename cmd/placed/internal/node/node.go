@@ -74,7 +74,9 @@ func Start(ctx context.Context, config Config, deps Deps, state *State) (*Node, 
 		n.scheduleBackups,
 		n.listen,
 		n.startContinuousBackup,
+		n.exportBackupWarnings,
 		n.startWorkers,
+		n.markEmbeddedBoard,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
