@@ -77,7 +77,7 @@ func (d *dialer) ObserveConnect(attempt gocql.ObservedConnect) {
 	}
 }
 
-// dial connects to a host. A contact point needs a certificate for the name that the operator gave. The ring lists only
+// dial connects to a host. A contact point needs a certificate for its name in Config.Hosts. The ring lists only
 // IP addresses, so a host from there needs a certificate for its address or for the name of a contact point.
 func (d *dialer) dial(ctx context.Context, host *gocql.HostInfo) (net.Conn, error) {
 	address := host.ConnectAddressAndPort()

@@ -85,7 +85,7 @@ func (r *fakeRing) listen(t *testing.T, lastByte byte) *fakeHost {
 	return h
 }
 
-// introduce makes the hosts each other's peers. It returns a Config with all of them as contact points. Each host lists
+// introduce makes the hosts each other's peers. It returns a Config with them as contact points. Each host lists
 // its peers with outdated schemas.
 func (r *fakeRing) introduce(t *testing.T, hosts ...*fakeHost) Config {
 	t.Helper()

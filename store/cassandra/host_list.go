@@ -16,7 +16,7 @@ const readyPoll = 2 * time.Millisecond
 // hostList is the policy that the driver talks to. It collects the hosts that the driver finds, and lets a request
 // choose one with onHost. It leaves other requests to the wrapped policy.
 //
-// The driver asks one host for all of them. Our own queries could reach different hosts, and each omits itself from its
+// The driver asks one host for all of them. Our own queries could reach different hosts. Each omits itself from its
 // peers. One host could then be missed and another counted twice.
 type hostList struct {
 	gocql.HostSelectionPolicy
@@ -152,7 +152,7 @@ func (h chosenHost) Info() *gocql.HostInfo { return h.host }
 func (chosenHost) Mark(error)              {}
 
 // neverDown is a gocql.ConvictionPolicy that keeps every host's pool of connections. The driver skips an empty pool,
-// and refills it in the background whenever a probe or a request finds it empty. Hosts that are marked as down would be
+// and refills it in the background whenever a probe or a request finds it empty. Hosts marked as down would be
 // dialled one after the other, and perhaps at addresses that they have left.
 type neverDown struct{}
 

@@ -57,7 +57,7 @@ var preparedAtOpen = []string{
 	boardRead, formatWrite, serialRead,
 }
 
-// prepare makes the driver look up the statements' partition keys. It would do that on first use, but on any host, even
+// prepare makes the driver look up the statements' partition keys. It would do so on first use, but on any host, even
 // an avoided one. And if it has no connection then, it caches the failure forever and cannot route to replicas.
 func (s *Store) prepare(ctx context.Context) error {
 	errs := make([]error, len(preparedAtOpen))
