@@ -123,7 +123,7 @@ test-processes: build-for-tests ## real processes that crash, old boards, bench,
 	@$(run_part)
 
 .PHONY: test-proxies
-test-proxies: build-for-tests ## nginx, Varnish, a stand-in for a CDN, and a certificate authority
+test-proxies: build-for-tests ## nginx, HAProxy, Varnish, a stand-in for a CDN, and a certificate authority
 	@$(run_part)
 
 .PHONY: test-packaging

@@ -60,6 +60,7 @@ func (n *testNet) start(t *testing.T, address string, change func(*Config)) *mem
 		}
 	})
 	n.locked(func() { m.node = started })
+	n.announceView()
 	started.Join()
 	eventually(t, "the node to join", func() (joined bool) {
 		n.locked(func() { joined = m.joined })
@@ -115,7 +116,10 @@ func (m *member) Peers() []Peer {
 	var peers []Peer
 	for _, other := range m.net.members {
 		if m.sees(other) {
-			peers = append(peers, Peer{Address: other.address, Incarnation: other.incarnation, Serving: other.serving})
+			leaving := other.node != nil && other.node.Draining()
+			peers = append(peers, Peer{
+				Address: other.address, Incarnation: other.incarnation, Serving: other.serving, Leaving: leaving,
+			})
 		}
 	}
 	return peers

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -321,23 +320,17 @@ func TestUnreachableOwner(t *testing.T) {
 	})
 }
 
-// TestNonMemberJoins: /readyz names a node that writes without being a member, until it joins.
+// TestNonMemberJoins: the status names a node that writes without being a member, until it joins. The others stay ready.
 func TestNonMemberJoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNet()
-		a, b := n.start(t, "a", nil), n.start(t, "b", nil)
-		set := func(cut bool) {
-			n.locked(func() { b.cut = cut })
-			a.node.ViewChanged()
+		a := n.start(t, "a", nil)
+		if !a.node.health.WinnerIsGone("b") || !a.node.Readiness().Ready {
+			t.Errorf("after a commit by a non-member: got %+v, want ready", a.node.Readiness())
 		}
-		set(true)
-		if !a.node.health.WinnerIsGone("b") || a.node.Readiness().Ready {
-			t.Errorf("after a commit by a non-member: got %+v, want not ready", a.node.Readiness())
-		}
-		set(false)
-		if r := a.node.Readiness(); strings.Contains(strings.Join(r.Reasons, " "), "no member") {
-			t.Errorf("the node has joined, but is still reported: %+v", r)
-		}
+		a.wantFaults("b cut")
+		n.start(t, "b", nil)
+		a.wantFaults()
 	})
 }
 

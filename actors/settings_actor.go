@@ -33,6 +33,8 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 	case settings.Tick:
 		if trusted && a.health.MayPlan() && a.node.Role != node.RoleEdge { // edges never run planned changes
 			a.execute(ctx, a.core.Receive(wallMs, m))
+		} else {
+			a.execute(ctx, a.core.Receive(wallMs, settings.SuspendPlans{}))
 		}
 	case settings.Message:
 		a.execute(ctx, a.core.Receive(wallMs, m))

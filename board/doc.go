@@ -8,5 +8,5 @@
 // Most other files declare data that the HTTP APIs exchange.
 //
 // The package does no I/O, reads no clock and imports only the standard library. Times are Unix milliseconds, and durations are milliseconds.
-// Fields named By and Why record who made a change and for what reason. I1 to I9 are the invariants in ARCHITECTURE.md.
+// Fields named By and Why record who made a change and for what reason. I1 to I10 are the invariants in ARCHITECTURE.md.
 package board

@@ -209,6 +209,10 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 			t.Errorf("error %v, want %q", err, want)
 		}
 	}
+	eventually(t, "the refusal to be listed", func() bool {
+		refused := a.Refused()
+		return len(refused) == 1 && refused[0].Host == "127.0.0.1" && refused[0].Nodes == 1 && isIncompatible(refused[0].Err)
+	})
 	if len(a.View().Members) != 1 {
 		t.Error("a node of another board became a member")
 	}

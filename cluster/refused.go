@@ -31,7 +31,7 @@ type refusals struct {
 }
 
 // Refused returns the nodes that could not become members lately, sorted by host.
-// It leaves out contacts that no node has made, such as port scans.
+// It ignores connections that do not come from a placed node, such as port scans.
 func (c *Cluster) Refused() []Refusal { return c.refusals.list() }
 
 // add records that the node at a host:port was refused.

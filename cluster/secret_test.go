@@ -84,6 +84,13 @@ func TestOnlyTheSecretAdmits(t *testing.T) {
 			t.Errorf("joining a node with %s: got %v", what, err)
 		}
 	}
+	eventually(t, "the refusal to be listed", func() bool {
+		refused := a.Refused()
+		return len(refused) == 1 && errors.Is(refused[0].Err, ErrOtherSecret)
+	})
+	if refused := b.Refused(); len(refused) > 0 {
+		t.Errorf("nobody has tried to join this node, but it lists %v", refused)
+	}
 	call := func(tls *TLS) ([]byte, error) {
 		client, err := NewClient(a.Address(), tls)
 		if err != nil {

@@ -900,9 +900,20 @@ paths:
       operationId: getReadyz
       summary: Readiness check
       description: On both listeners.
+      parameters:
+        - name: for
+          in: query
+          description: >-
+            With `balancer`, the status is 503 only if another node would serve the players better, and 404 while the
+            node drains. The body is the same.
+          schema: {type: string, enum: [balancer]}
       responses:
         "200":
           description: The node accepts placements.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Readiness"}}
+        "404":
+          description: Only for a balancer. The node is about to stop, so send it no new connections.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Readiness"}}
         "503":
@@ -4456,6 +4467,24 @@ components:
         node: {type: string, description: Address of the node that answers.}
         members: {type: array, items: {$ref: "#/components/schemas/NodeReport"}}
         upgrade: {$ref: "#/components/schemas/UpgradeReport"}
+        jobs_node: {type: string, description: Address of the node that runs the jobs.}
+        faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
+        stopped:
+          type: array
+          description: Addresses of the nodes that were stopped within the last hour, and not replaced.
+          items: {type: string}
+    Fault:
+      type: object
+      required: [machine, kind, detail]
+      additionalProperties: false
+      properties:
+        machine: {type: string, description: Address of a node or a Cassandra host. That of a refused node has no port.}
+        kind:
+          type: string
+          description: >-
+            One of gone, unstable, slow, cut, store, clock, refused, balancer, disk and cassandra. Later releases may
+            add some.
+        detail: {type: string, description: Completes a sentence whose subject is the machine.}
     UpgradeFinish:
       type: object
       additionalProperties: false

@@ -8,6 +8,7 @@ type Roster interface {
 	// PutRosterEntry replaces the entry of the node at an address. An entry expires after about a minute.
 	// An empty one is no entry.
 	PutRosterEntry(ctx context.Context, address string, entry []byte) error
-	// RosterEntries returns the entries by address.
-	RosterEntries(ctx context.Context) (map[string][]byte, error)
+	// RosterEntries returns the entries by address, and the store's own time in Unix milliseconds.
+	// Without entries, the time may be 0.
+	RosterEntries(ctx context.Context) (entries map[string][]byte, nowMs int64, err error)
 }

@@ -92,10 +92,24 @@ func (c *testCluster) join() *node {
 func (c *testCluster) startNonMember() *node {
 	c.t.Helper()
 	gossip := testport.System.Free(c.t)
-	return c.startNode(gossip, []string{gossip})
+	n := c.addNode(gossip, []string{gossip})
+	n.launch()
+	eventually(c.t, readyTimeout, "the node to serve", func() bool { // /readyz passes on only one of two lone nodes
+		_, err := n.api().Board(c.t.Context())
+		return err == nil
+	})
+	return n
 }
 
 func (c *testCluster) startNode(gossip string, join []string) *node {
+	c.t.Helper()
+	n := c.addNode(gossip, join)
+	n.start()
+	return n
+}
+
+// addNode adds a node that is not running yet.
+func (c *testCluster) addNode(gossip string, join []string) *node {
 	c.t.Helper()
 	n := newNode(c.t, append([]string{
 		"--store", "cassandra", "--cassandra-hosts", strings.Join(c.hosts, ","), "--cassandra-keyspace", c.keyspace, "--create-schema",
@@ -112,7 +126,6 @@ func (c *testCluster) startNode(gossip string, join []string) *node {
 	if c.setup.configure != nil {
 		c.setup.configure(len(c.nodes), n)
 	}
-	n.start()
 	c.nodes = append(c.nodes, n)
 	return n
 }

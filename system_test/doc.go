@@ -1,5 +1,5 @@
 // Package system tests real placed processes on real stores. Simulated users place tiles while a test kills processes, cuts the network
-// or stops the store. Then the test checks the invariants I1 to I9 of ARCHITECTURE.md. Begin reading at kill_test.go, then faults_test.go.
+// or stops the store. Then the test checks the invariants I1 to I10 of ARCHITECTURE.md. Begin reading at kill_test.go, then faults_test.go.
 //
 // # The fault campaign
 //
@@ -13,9 +13,12 @@
 //   - `placed ctl verify` finds nothing;
 //   - the history of each user and each polled tile is linearizable, allowing for stale reads.
 //
+// The fault table (table_test.go) makes one scenario for each kind of machine and each fault. It also checks I10.
+// A new fault of a single machine belongs there.
+//
 // All tests here have the build tag integration. `make test-processes` runs the short scenarios.
 // `make system-test` runs all, in the parts that docs/contributing/long-tests.md lists.
-// Network and edge scenarios need root on Linux. PLACED_SYSTEM_SEED repeats the users' random choices, but not the timing.
+// The table, and the network and edge scenarios need root on Linux. PLACED_SYSTEM_SEED repeats the users' random choices, but not the timing.
 // TEST_CASSANDRA names a running Cassandra to use instead of starting the shared one.
 //
 // TestMutants (`make system-mutants`) proves that the campaign can fail. It breaks one rule of placed at a time, and expects a scenario

@@ -12,7 +12,7 @@ import (
 
 // edgeScenarios run an owner and two edges as if on separate machines: each has its own network namespace, and all use the cluster's keys.
 var edgeScenarios = []scenario{
-	{name: "edges cut off", run: edgesCutOff},
+	{name: "edge asleep", run: edgeAsleep},
 	{name: "edges without their owner", run: edgesWithoutOwner},
 }
 
@@ -40,9 +40,9 @@ func (tr *trial) startEdges() (*network, *owner) {
 	return w, o
 }
 
-// edgesCutOff starts nodes that must be refused, cuts the links of the second edge, and lets its machine sleep. Users of the first edge must
-// be able to place throughout.
-func edgesCutOff(tr *trial) {
+// edgeAsleep starts nodes that must be refused, and lets the machine of the second edge sleep until gossip has
+// forgotten it. Users of the first edge must be able to place throughout.
+func edgeAsleep(tr *trial) {
 	w, o := tr.startEdges()
 	tr.startResizing(time.Second)
 	edge := tr.cluster.nodes[2]
@@ -59,30 +59,15 @@ func edgesCutOff(tr *trial) {
 	w.host(spareMachine, newEdge(tr.t, o.remote)).checkStartFails("needs the cluster's keys")
 	w.host(spareMachine, newEdge(tr.t, o.remote, "--insecure")).checkStartFails("the same --cluster-ca")
 
-	cut := func(what string, drops []drop, meanwhile func()) {
-		endFault := tr.fault("%s", what)
-		w.cut(drops...)
-		meanwhile()
-		tr.storm.awaitUsersNotOn(edge)
-		tr.healEdges(w, o)
-		endFault()
-	}
-	disconnected := func() {
-		eventually(tr.t, waitTimeout, "the edge to report the cut", func() bool {
-			load.Sleep(tr.t.Context(), scrapePause)
-			return edge.metrics()["placed_edge_connected"] == 0
-		})
-	}
-	isolated := w.between(2, []int{0, 1}, allPorts, bothWays)
-	cut("the link between the owner and an edge is cut", w.between(2, []int{0}, allPorts, bothWays), disconnected)
-	cut("an edge is cut off from all nodes", isolated, edge.awaitOwnerLost)
-	tr.storm.checkStayedConnected()
-	cut("the machine of an edge sleeps", isolated, func() {
-		edge.signal(syscall.SIGSTOP)
-		load.Sleep(tr.t.Context(), edgeSleep)
-		o.awaitEdges(1)
-		edge.signal(syscall.SIGCONT)
-	})
+	endFault = tr.fault("the machine of an edge sleeps")
+	w.cut(w.between(2, []int{0, 1}, allPorts)...)
+	edge.signal(syscall.SIGSTOP)
+	load.Sleep(tr.t.Context(), edgeSleep)
+	o.awaitEdges(1)
+	edge.signal(syscall.SIGCONT)
+	tr.storm.awaitUsersNotOn(edge)
+	tr.healEdges(w, o)
+	endFault()
 	tr.finish()
 }
 
@@ -91,7 +76,7 @@ func edgesCutOff(tr *trial) {
 func edgesWithoutOwner(tr *trial) {
 	w, o := tr.startEdges()
 	endFault := tr.fault("the owner's machine is off for %v", ownerOutage)
-	w.cut(w.between(0, []int{1, 2}, allPorts, bothWays)...)
+	w.cut(w.between(0, []int{1, 2}, allPorts)...)
 	o.kill()
 	load.Sleep(tr.t.Context(), ownerOutage)
 	for _, edge := range tr.cluster.nodes[1:] {

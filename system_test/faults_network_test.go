@@ -43,29 +43,29 @@ var (
 	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
-			return slices.Concat(w.between(2, []int{0, 1}, allPorts, bothWays), w.between(0, []int{1}, allPorts, bothWays))
+			return slices.Concat(w.between(2, []int{0, 1}, allPorts), w.between(0, []int{1}, allPorts))
 		},
 		members: [...]int{1, 1, 1}, available: []int{0, 1, 2},
 	}
 	oneLinkCut = partition{
 		what:      "the first two nodes are cut off from each other, the third reaches both",
-		drops:     func(w *network) []drop { return w.between(0, []int{1}, allPorts, bothWays) },
+		drops:     func(w *network) []drop { return w.between(0, []int{1}, allPorts) },
 		available: []int{0, 1, 2},
 	}
 	gossipCut = partition{
 		what:    "the third node's gossip is cut, messages pass",
-		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort, bothWays) },
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, gossipPort) },
 		members: [...]int{2, 2, 0}, available: []int{0, 1},
 	}
 	messagesCut = partition{
 		what:    "the third node's messages are cut, gossip passes",
-		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort, bothWays) },
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, messagePort) },
 		members: [...]int{2, 2, 2}, available: []int{0, 1},
 	}
 	allMessagesCut = partition{
 		what: "all messages are cut, gossip passes",
 		drops: func(w *network) []drop {
-			return slices.Concat(w.between(2, []int{0, 1}, messagePort, bothWays), w.between(0, []int{1}, messagePort, bothWays))
+			return slices.Concat(w.between(2, []int{0, 1}, messagePort), w.between(0, []int{1}, messagePort))
 		},
 		available: []int{0}, // the first of them serves alone
 	}
@@ -117,27 +117,13 @@ func (tr *trial) usersOn(nodes []int) []*painter {
 	})
 }
 
-// direction says which traffic of a node is dropped.
-type direction int
-
-const (
-	bothWays direction = iota
-	inbound
-	outbound
-)
-
-// between returns rules that drop a node's inbound or outbound traffic with others, on one port or all. The receiver drops the packets,
+// between returns rules that drop a node's traffic with others, on one port or all. The receiver drops the packets,
 // so the sender gets no error.
-func (w *network) between(node int, others []int, port string, d direction) []drop {
+func (w *network) between(node int, others []int, port string) []drop {
 	var drops []drop
 	for _, other := range others {
 		for _, match := range portMatches(port) {
-			if d != outbound {
-				drops = append(drops, drop{node, true, w.address(other), match})
-			}
-			if d != inbound {
-				drops = append(drops, drop{other, true, w.address(node), match})
-			}
+			drops = append(drops, drop{node, true, w.address(other), match}, drop{other, true, w.address(node), match})
 		}
 	}
 	return drops

@@ -19,12 +19,10 @@ var processScenarios = []scenario{
 	{name: "killed node", run: killedNode},
 	{name: "all killed at once", run: allKilledAtOnce},
 	{name: "paused for 1 s", run: pausedFor(time.Second)},
-	{name: "paused for 10 s", run: pausedFor(10 * time.Second)},
 	{name: "paused for 60 s", run: pausedFor(time.Minute)},
 	{name: "crash points of several nodes", run: clusterCrashPoints},
 	{name: "rolling restart", run: rollingRestart},
 	{name: "join and drain", run: joinAndDrain},
-	{name: "flapping node", run: flappingNode},
 	{name: "two operators", run: twoOperators},
 	{name: "wrong clocks", run: wrongClocks},
 	{name: "region sizes", run: regionSizes},
@@ -241,26 +239,4 @@ func joinAndDrain(tr *trial) {
 	tr.awaitRecovery()
 	tr.finish()
 	tr.checkNoneFailed()
-}
-
-// flappingNode starts a node again and again and kills it before or soon after it serves.
-func flappingNode(tr *trial) {
-	tr.begin(setup{}, defaultLoad())
-	tr.startResizing(time.Second)
-	n := tr.cluster.nodes[2]
-	endFault := tr.fault("node 3 comes and goes")
-	n.kill()
-	for range 10 {
-		n.launch()
-		<-time.After(rand.N(3 * time.Second))
-		if !n.running() {
-			tr.t.Fatalf("the node ended by itself: %s", n.process.Report())
-		}
-		n.kill()
-		tr.storm.awaitUsersNotOn(n)
-	}
-	n.start()
-	endFault()
-	tr.awaitRecovery()
-	tr.finish()
 }

@@ -234,7 +234,7 @@ func (tr *trial) awaitClockError(n *node, ahead float64) {
 	if got := n.metrics()["placed_clock_ahead_seconds"]; got < ahead-1 || got > ahead+1 {
 		tr.t.Errorf("node %d says that its clock is %v s ahead, it is %v", tr.number(n), got, ahead)
 	}
-	if !n.logged("clock_off=true") {
+	if !n.logged("fault=clock") {
 		tr.t.Errorf("node %d does not log that its clock is wrong", tr.number(n))
 	}
 	var report board.ClusterReport

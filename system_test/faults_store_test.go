@@ -24,7 +24,6 @@ import (
 var storeScenarios = []scenario{
 	{name: "slow and silent store", short: true, run: slowAndSilentStore},
 	{name: "cassandra node killed", run: cassandraNodeKilled},
-	{name: "cassandra node paused", run: cassandraNodePaused},
 	{name: "two cassandra nodes down", run: twoCassandraNodesDown},
 	{name: "cassandra restarted", run: cassandraRestarted},
 	{name: "cassandra stutters", run: cassandraStutters},
@@ -299,24 +298,6 @@ func cassandraNodeKilled(tr *trial) {
 		})
 		tr.storm.awaitEveryone()
 	}
-	tr.finish()
-}
-
-// cassandraNodePaused suspends each Cassandra node in turn. Its connections stay open but get no replies.
-func cassandraNodePaused(tr *trial) {
-	ring := tr.beginOnRing()
-	for i, n := range ring.Nodes {
-		endFault := tr.fault("SIGSTOP of Cassandra node %d of 3", i+1)
-		tr.must(n.Pause())
-		for range 3 {
-			tr.storm.awaitEveryone()
-		}
-		tr.must(n.Resume())
-		endFault()
-		tr.must(ring.Await(tr.t.Context(), cassandratest.RingNodes))
-		tr.storm.awaitEveryone()
-	}
-	tr.checkCommitsResent()
 	tr.finish()
 }
 

@@ -31,6 +31,10 @@ var mutants = []struct {
 	{"gaps-ignored", "owners change", []string{"I5"}},
 	{"stale-row", "owners change", []string{"I1", "I3"}},
 	{"no-limits", "overload", []string{"I7"}},
+	{"no-avoiding", "ring, Cassandra: cut from peers", []string{"I10"}},
+	{"all-leave", "node: wrong join", []string{"I10"}},
+	{"early-plans", "node: clock ahead", []string{"I10"}},
+	{"stale-readers", "node: cut from store", []string{"I10"}},
 }
 
 var violatedInReport = regexp.MustCompile(`(I\d+) \*\*violated\*\*`)

@@ -13,11 +13,15 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
 
-// mutantPatches are the changes that call the mutants of testdata/mutants from the product's code.
+// mutantPatches are the changes to the product's code. They call testdata/mutants, or test the variable mutant.
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tdeps.Log = log", "\tdeps.Log, deps.WrapStore = log, mutantStore"},
 	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.chunk(t.Chunk)", "c := f.chunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
+	{"store/cassandra/host_policy.go", "if !a.comesLast(", `if mutant == "no-avoiding" || !a.comesLast(`},
+	{"actors/internal/fitness/decide.go", "If(lostTie)", `If(lostTie || mutant == "all-leave" && len(f.Outsiders) > 0)`},
+	{"actors/settings_actor.go", "a.health.MayPlan()", `(a.health.MayPlan() || mutant == "early-plans")`},
+	{"transport/duties.go", "if duties == duty.All", `if mutant == "stale-readers" || duties == duty.All`},
 }
 
 // faultyBinary builds placed with faults, once for all tests. Environment variables turn them on: PLACED_CRASH_AT names
@@ -56,8 +60,12 @@ func writeOverlay(dir string) (string, error) {
 		if n := strings.Count(string(source), p.old); n != 1 {
 			return "", fmt.Errorf("%s contains %q %d times, want once: adapt mutantPatches", p.file, p.old, n)
 		}
+		patched := strings.Replace(string(source), p.old, p.new, 1)
+		if strings.Contains(p.new, "mutant ==") {
+			patched = strings.Replace(patched, "import (", `import ("os";`, 1) + `var mutant = os.Getenv("PLACED_MUTANT")`
+		}
 		replace[path] = filepath.Join(dir, fmt.Sprintf("%d.go", i))
-		if err := os.WriteFile(replace[path], []byte(strings.Replace(string(source), p.old, p.new, 1)), 0o600); err != nil {
+		if err := os.WriteFile(replace[path], []byte(patched), 0o600); err != nil {
 			return "", err
 		}
 	}

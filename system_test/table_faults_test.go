@@ -71,6 +71,15 @@ func (s *site) restart() {
 	s.faulty.start()
 }
 
+// direction says which traffic of a machine is dropped.
+type direction int
+
+const (
+	bothWays direction = iota
+	inbound
+	outbound
+)
+
 func cutFrom(others func(*site) []string, d direction) func(*site) func() {
 	return func(s *site) func() {
 		var drops []drop
@@ -190,6 +199,7 @@ func (s *site) shiftCassandraClock(by time.Duration) func() {
 		"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
 	}
 	s.restart()
+	s.faultAt = time.Now()
 	return func() {
 		s.ring.env = nil
 		s.restart()
@@ -202,6 +212,7 @@ func (s *site) reconfigure(change func(n *node)) func() {
 	flags, env, binary := slices.Clone(n.flags), slices.Clone(n.env), n.binary
 	n.stop()
 	change(n)
+	s.faultAt = time.Now()
 	stop := s.repeat(func(ctx context.Context) {
 		if !n.running() {
 			n.launch()
@@ -229,7 +240,9 @@ func (s *site) useWrongSecret() func() {
 }
 
 func (s *site) useWrongKeyspace() func() {
-	return s.reconfigure(func(n *node) { n.setFlag("--cassandra-keyspace", cassandratest.NewKeyspace()) })
+	keyspace := cassandratest.NewKeyspace()
+	s.createKeyspace(keyspace)
+	return s.reconfigure(func(n *node) { n.setFlag("--cassandra-keyspace", keyspace) })
 }
 
 func (s *site) runPreviousRelease() func() {
@@ -239,7 +252,8 @@ func (s *site) runPreviousRelease() func() {
 			return s.isFaulty(m.Address) && m.Version == fromPreviousRelease.from
 		})
 	}
-	return s.reconfigure(func(n *node) { n.binary = releasedBinary(s.t, fromPreviousRelease.from) })
+	binary := releasedBinary(s.t, fromPreviousRelease.from)
+	return s.reconfigure(func(n *node) { n.binary = binary })
 }
 
 // replaceMachine turns the machine off for good, and starts an empty one at the spare address.

@@ -18,7 +18,7 @@ import (
 
 const (
 	// The host has planned two changes. The first is due during the fault, and the second long after the test.
-	planDueSoon, planDueLater = 12 * time.Second, 30 * time.Minute
+	planDueSoon, planDueLater = 20 * time.Second, 30 * time.Minute
 	plannedAnnouncement       = "planned"
 
 	trollName                = "troll"
@@ -160,6 +160,13 @@ func (h *host) useFaultyNode() {
 	ctx, cancel := context.WithTimeout(h.t.Context(), probeTimeout)
 	defer cancel()
 	_ = changeOn(ctx, h.faulty, client.SettingsChange{Patch: &client.SettingsPatch{Title: new("from the faulty node")}})
+	if readFile(h.t, h.clockFile) == "0s" {
+		return
+	}
+	// The file shifts only the actors' clock, so the services' times would not show the error.
+	if _, err := h.faulty.admin().CreateInvites(ctx, 0, []string{"guest"}, 0, "fault table"); err == nil {
+		h.storm.violated("I10", "a node with a wrong clock has stored an invite")
+	}
 }
 
 // checkBan checks that the troll cannot place.

@@ -5,6 +5,7 @@ package system_test
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"sync"
 	"time"
@@ -38,10 +39,10 @@ const figuresHeader = "| cell | longest wait | longest wait from 15 s on | hidde
 // judge checks I10 for one cell. trial.finish checks the other invariants.
 type judge struct {
 	*host
-	faultAt, healAt time.Time
-	recovery        time.Duration
-	metrics         scrape // at the end of the fault
-	stopProbes      []func()
+	healAt     time.Time
+	recovery   time.Duration
+	metrics    scrape // at the end of the fault
+	stopProbes []func()
 
 	exposure    lastSeen // a node showed what the host has hidden
 	wrongStatus lastSeen // the status did not name the fault, or blamed a healthy machine
@@ -74,8 +75,6 @@ func startJudge(s *site) *judge {
 	return j
 }
 
-func (j *judge) faultBegins() { j.faultAt = time.Now() }
-
 // watchFault lets the host act, and then checks the rule for judgedFor.
 func (j *judge) watchFault() {
 	stopStatus := j.repeat(j.probeStatus)
@@ -93,6 +92,7 @@ func (j *judge) watchFault() {
 	}
 	newcomers.Wait()
 	stopStatus()
+	j.useFaultyNode()
 	j.checkBan()
 	j.checkStatusCommand()
 	j.metrics = j.scrape()
@@ -112,6 +112,11 @@ func (j *judge) probeStatus(ctx context.Context) {
 	if err != nil || !j.isNamed(report) {
 		j.wrongStatus.record(time.Now(), "the status did not name the fault: %v, %v", report.Faults, err)
 	}
+	for _, n := range j.cluster.nodes {
+		if n != j.faulty && n.fetch(http.MethodGet, "/readyz?for=balancer", "").status != http.StatusOK {
+			j.storm.violated("I10", "the healthy node %s fails the balancer's check: %s", n.url, n.whyNotReady())
+		}
+	}
 	for _, f := range report.Faults {
 		if !j.isFaulty(f.Machine) {
 			j.wrongStatus.record(time.Now(), "the status blamed a healthy machine: %v", f)
@@ -124,7 +129,8 @@ func (j *judge) probeStatus(ctx context.Context) {
 func (j *judge) checkStatusCommand() {
 	text, _, _ := j.witness.tryCtl("cluster", "status")
 	j.note("```\n%s```", text)
-	if j.alert != "" && !strings.Contains(text, j.network.address(j.faultyAt)) {
+	_, faults, _ := strings.Cut(text, "\nfault (")
+	if j.alert == "PlacedMachineFaulty" && !strings.Contains(faults, j.network.address(j.faultyAt)) {
 		j.storm.violated("I10", "placed ctl cluster status does not name the machine")
 	}
 }
@@ -139,7 +145,7 @@ func (j *judge) checkQueues(metrics scrape) {
 		}
 		queued, goroutines := metrics[n.url]["placed_store_queue_depth"], metrics[n.url]["go_goroutines"]
 		pending := n.status().OpenCharges
-		if queued > board.Shards+blocks || goroutines > goroutinesMax || pending > 2*len(j.storm.users) {
+		if goroutines == 0 || queued > board.Shards+blocks || goroutines > goroutinesMax || pending > 2*len(j.storm.users) {
 			j.storm.violated("I7", "%s has %v queued commits, %v goroutines and %d pending placements",
 				n.url, queued, goroutines, pending)
 		}
@@ -164,6 +170,9 @@ func (j *judge) awaitRecovery() {
 // finish gives the verdict.
 func (j *judge) finish() {
 	j.storm.awaitEveryone()
+	if j.alert == "" {
+		j.metrics = j.scrape() // the private board had a warning, because anybody can sign in
+	}
 	ruleFrom := j.faultAt.Add(ruleAppliesAfter)
 	for _, seen := range []*lastSeen{&j.exposure, &j.wrongStatus} {
 		if seen.at.After(ruleFrom) {

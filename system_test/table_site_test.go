@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
+	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
@@ -34,6 +35,8 @@ type site struct {
 	clockFile string // shifts the clock of faulty
 	witness   *node  // a healthy node, which the host and the operator use
 
+	faultAt time.Time // a fault that needs preparations sets it again
+
 	// What the operator must learn. A fault that is special changes these.
 	isNamed func(board.ClusterReport) bool
 	alert   string // "" for none
@@ -46,11 +49,11 @@ func startQuickSite(tr *trial, m machine) *site {
 		s.start(nil)
 		return s
 	}
-	cassandra, w := tr.stores.singleNode(tr.t), s.network
+	host, w := tr.stores.singleNode(tr.t), s.network
 	for i := range w.nodes {
-		command(tr.t, "", "ip", "-n", w.namespace(i), "route", "add", withoutPort(cassandra), "via", w.testAddress())
+		command(tr.t, "", "ip", "-n", w.namespace(i), "route", "add", withoutPort(host), "via", w.testAddress())
 	}
-	s.start([]string{cassandra})
+	s.start([]string{host})
 	return s
 }
 
@@ -78,11 +81,14 @@ func (s *site) start(cassandraHosts []string) {
 		n.env = append(n.env, "PLACED_CLOCK_FILE="+s.clockFile)
 		mountSmallDisk(s.t, n.dir)
 	}
-	s.createBoard()
+	if s.machine != edgeNode {
+		s.createKeyspace(s.cluster.keyspace)
+	}
 	for _, n := range s.cluster.nodes {
-		if !n.running() {
-			n.start()
-		}
+		n.launch()
+	}
+	for _, n := range s.cluster.nodes {
+		n.awaitReady()
 	}
 	s.awaitHealthy()
 	var servers []string
@@ -93,14 +99,13 @@ func (s *site) start(cassandraHosts []string) {
 	eventually(s.t, proxyTimeout, "HAProxy to serve", s.balancer.isReady)
 }
 
-// createBoard starts the first node. Cassandra does not order concurrent changes of its schema, so cells take turns.
-func (s *site) createBoard() {
-	if s.machine == edgeNode {
-		return
-	}
+// createKeyspace waits for other cells, because Cassandra does not order concurrent changes of its schema.
+func (s *site) createKeyspace(keyspace string) {
 	s.stores.schemaMu.Lock()
 	defer s.stores.schemaMu.Unlock()
-	s.witness.start()
+	config := cassandra.DefaultConfig()
+	config.Hosts, config.Keyspace = s.cluster.hosts, keyspace
+	s.must(cassandra.CreateSchema(s.t.Context(), config))
 }
 
 // chooseFaulty returns the namespace of a machine of the wanted kind.
@@ -140,7 +145,7 @@ func (s *site) newNode(i int) *node {
 		join = append(join, net.JoinHostPort(host, gossipPort))
 	}
 	n.flags = append(n.flags, "--store", "cassandra", "--cassandra-hosts", strings.Join(s.cluster.hosts, ","),
-		"--cassandra-keyspace", s.cluster.keyspace, "--create-schema", "--join", strings.Join(join, ","))
+		"--cassandra-keyspace", s.cluster.keyspace, "--join", strings.Join(join, ","))
 	return n
 }
 

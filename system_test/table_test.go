@@ -34,8 +34,6 @@ type fault struct {
 	notOn []machine
 }
 
-const previousRelease = "previous release"
-
 type kinds = []board.FaultKind
 
 var (
@@ -64,7 +62,7 @@ var tableFaults = []fault{
 	{"wrong join", (*site).joinWrongly, kinds{board.FaultCut}, onlyPlaced},
 	{"wrong secret", (*site).useWrongSecret, kinds{board.FaultRefused}, onlyPlaced},
 	{"wrong keyspace", (*site).useWrongKeyspace, kinds{board.FaultRefused}, onlyPeers},
-	{previousRelease, (*site).runPreviousRelease, nil, onlyPlaced},
+	{"previous release", (*site).runPreviousRelease, nil, onlyPlaced},
 
 	{"clock ahead", shiftClock(time.Hour), kinds{board.FaultClock}, nil},
 	{"clock behind", shiftClock(-time.Hour), kinds{board.FaultClock}, nil},
@@ -106,13 +104,10 @@ func ringCells() (cells []scenario) {
 
 // runCell lets people use a site while one machine has a fault, and checks I1 to I10.
 func runCell(s *site, f fault) {
-	if f.name == previousRelease {
-		releasedBinary(s.t, fromPreviousRelease.from) // the build must not count as a part of the fault
-	}
 	s.expectFault(f.named...)
 	j := startJudge(s)
 	endFault := s.fault("%s", s.name)
-	j.faultBegins()
+	s.faultAt = time.Now()
 	heal := f.inject(s)
 	j.watchFault()
 	heal()

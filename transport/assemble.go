@@ -48,6 +48,7 @@ func (s *Server) assembleListening(set *counters.Set) (err error) {
 	s.metrics = newMetrics(set)
 	s.health = &health{
 		readiness: deps.Board.Readiness, othersServe: deps.ClusterInfo.OthersServe, duties: deps.Board.Duties,
+		proxies: cfg.TrustedProxies,
 	}
 	s.problems = problem.NewWriter(s.log, set)
 	s.problems.Home = s.homeLink

@@ -2,6 +2,8 @@ package transport
 
 import (
 	"net/http"
+	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,8 +25,10 @@ const (
 
 // answerBalancer answers GET /readyz?for=balancer. It fails only if another node would serve the players better.
 // Nodes up to 0.5.0 ignore the query, so the same check works during an upgrade.
-func (h *health) answerBalancer(w http.ResponseWriter, readiness board.Readiness) error {
-	h.balancer.recordCheck(time.Now())
+func (h *health) answerBalancer(w http.ResponseWriter, r *http.Request, readiness board.Readiness) error {
+	if h.isFromProxy(r) { // a visitor must not be able to raise an alarm
+		h.balancer.recordCheck(time.Now())
+	}
 	status := http.StatusOK
 	switch {
 	case h.draining.Load():
@@ -35,12 +39,19 @@ func (h *health) answerBalancer(w http.ResponseWriter, readiness board.Readiness
 	return httpjson.Write(w, status, readiness)
 }
 
+// isFromProxy reports whether a trusted proxy has made a request itself, and not passed it on.
+func (h *health) isFromProxy(r *http.Request) bool {
+	from, err := netip.ParseAddrPort(r.RemoteAddr)
+	isSender := func(proxies netip.Prefix) bool { return proxies.Contains(from.Addr().Unmap()) }
+	return err == nil && r.Header.Get("X-Forwarded-For") == "" && slices.ContainsFunc(h.proxies, isSender)
+}
+
 // balancerWatch notices when a load balancer's health checks stop arriving. It is safe for concurrent use.
 type balancerWatch struct {
 	mu          sync.Mutex // guards the fields below
-	first, last time.Time  // of the current row of checks
-	checks      int        // in that row
-	lastRegular time.Time  // the end of the newest row that was long enough
+	first, last time.Time  // of the current series of checks
+	checks      int        // in that series
+	lastRegular time.Time  // the end of the newest series that was long enough
 }
 
 func (b *balancerWatch) recordCheck(now time.Time) {

@@ -3,6 +3,7 @@ package transport
 import (
 	"context"
 	"net/http"
+	"net/netip"
 	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
@@ -17,6 +18,7 @@ type health struct {
 	othersServe func() bool            // reports whether another node can take placements
 	duties      func() duty.Set
 	draining    atomic.Bool
+	proxies     []netip.Prefix // Config.TrustedProxies
 	balancer    balancerWatch
 }
 
@@ -29,7 +31,7 @@ func getLivez(w http.ResponseWriter, _ *http.Request) error {
 func (h *health) getReadyz(w http.ResponseWriter, r *http.Request) error {
 	readiness := h.withDraining(h.readiness())
 	if r.URL.Query().Get("for") == "balancer" {
-		return h.answerBalancer(w, readiness)
+		return h.answerBalancer(w, r, readiness)
 	}
 	status := http.StatusOK
 	if !readiness.Ready {

@@ -38,6 +38,10 @@ type NewerExists struct{ Version uint64 }
 // Tick reports that time has passed. Planned changes that are due are made. From: the node's timer, while the node may plan.
 type Tick struct{}
 
+// SuspendPlans says that no planned change may run until the next Tick. From: the shell, in place of a Tick.
+type SuspendPlans struct{}
+
+func (SuspendPlans) settingsMessage() {}
 func (Tick) settingsMessage()         {}
 func (NewerExists) settingsMessage()  {}
 func (Change) settingsMessage()       {}

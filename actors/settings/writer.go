@@ -55,6 +55,8 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 		w.versionsRead(m)
 	case Tick:
 		w.nowMs = wallMs
+	case SuspendPlans:
+		w.nowMs = 0 // the last tick may have had a wrong time
 	case NewerExists:
 		if m.Version > w.rules.Version() && !w.reading && w.commits.InFlight == nil { // a commit in flight will conflict, which causes a read too
 			w.readNewer()

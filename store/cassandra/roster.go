@@ -15,7 +15,7 @@ const (
 	rosterBlock = -1
 
 	rosterWrite = "UPDATE KEYSPACE.snapshots USING TTL 60 SET data = ? WHERE block = ? AND slot = ?"
-	rosterRead  = "SELECT data FROM KEYSPACE.snapshots WHERE block = ?"
+	rosterRead  = "SELECT data, currentTimestamp() FROM KEYSPACE.snapshots WHERE block = ?"
 )
 
 var rosterSeparator = []byte("\n")
@@ -30,17 +30,17 @@ func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte
 }
 
 // RosterEntries implements store.Roster.
-func (s *Store) RosterEntries(ctx context.Context) (map[string][]byte, error) {
-	entries := map[string][]byte{}
-	err := s.request(ctx, opRoster, "read the roster", func() error {
+func (s *Store) RosterEntries(ctx context.Context) (entries map[string][]byte, nowMs int64, err error) {
+	entries = map[string][]byte{}
+	err = s.request(ctx, opRoster, "read the roster", func() error {
 		rows := s.query(ctx, rosterRead, rosterBlock).Consistency(s.quorum()).Iter()
 		var data []byte
-		for rows.Scan(&data) {
+		for rows.Scan(&data, &nowMs) {
 			if address, entry, _ := bytes.Cut(data, rosterSeparator); len(entry) > 0 {
 				entries[string(address)] = bytes.Clone(entry)
 			}
 		}
 		return rows.Close()
 	})
-	return entries, err
+	return entries, nowMs, err
 }

@@ -6,30 +6,38 @@ import (
 	"github.com/placed-board/placed/actors/user"
 )
 
-// farOffMs is the error from which a clock must not put times into the store.
-const farOffMs = 5000
+const (
+	// farOffMs is the error from which a clock must not put times into the store.
+	farOffMs = 5000
+	// secondOpinionMs is how long a node that starts alone waits for a peer, if the store's clock contradicts its own.
+	// Then it trusts its own, because the store's may be the wrong one.
+	secondOpinionMs = 120_000
+)
 
-// judgeClock compares the node's clock with those of its peers.
+// judgeClock compares the node's clock with those of its peers. With fewer than two peers, the store's clock votes too.
 func (d *Decider) judgeClock(f *Facts) Condition {
-	switch {
-	case len(f.Peers) == 0 && f.Missing > 0 && d.last.HasAny(ClockFarOff):
-		return ClockOff | ClockFarOff // losing its peers has not corrected the clock
-	case f.Edge:
+	if f.Edge {
 		return judgeEdgeClock(f)
 	}
+	farFromStore := abs(f.StoreSkewMs) > farOffMs
+	farFromPeers := !slices.ContainsFunc(f.Peers, isNear)
 	off, leads := false, false
-	if len(f.Peers) > 1 {
+	switch {
+	case len(f.Peers) > 1:
 		off = isOutlier(0, f.clocks())
-	} else if f.anyPeerWithout(ClockOff) {
-		// Two nodes cannot tell whose clock is wrong, unless a third has shown it earlier.
-		// Both serve, and plans follow the clock that is behind, so that none runs early.
-		skewMs := f.Peers[0].SkewMs
-		off = d.last.HasAny(ClockFarOff) && abs(skewMs) > farOffMs
-		leads = -skewMs > user.MaxClockSkewMs
+	case len(f.Peers) == 1:
+		// The store's clock settles only large errors. With a small one, both nodes serve.
+		// Plans then follow the clock that is behind, so that none runs early.
+		off = farFromPeers && farFromStore
+		leads = f.anyPeerWithout(ClockOff) && -f.Peers[0].SkewMs > user.MaxClockSkewMs
+	case f.InCluster:
+		off = farFromStore && (d.outvoted || f.NowMs-d.firstMs < secondOpinionMs)
 	}
-	off = off || !f.ClockTrusted && f.OthersServe
-	farOff := off && len(f.Peers) > 0 && !slices.ContainsFunc(f.Peers, isNear)
-	return ClockOff.If(off) | ClockFarOff.If(farOff) | ClockLeads.If(leads)
+	if len(f.Peers) > 0 {
+		d.outvoted = off && farFromPeers
+	}
+	jumped := !f.ClockTrusted && f.OthersServe
+	return ClockOff.If(off || jumped) | ClockFarOff.If(off && farFromPeers) | ClockLeads.If(leads)
 }
 
 // judgeEdgeClock tolerates more, because cooldowns and plans follow the owner's clock.

@@ -1,5 +1,5 @@
 // Package fitness decides what a node may do for its board: own, plan, write, serve readers, and take players (I10).
-// No other code makes that decision. Begin with the table forfeits, then read Decider.Decide.
+// No other code makes that decision. Begin with the table lostDuties, then read Decider.Decide.
 //
 // A node judges only itself, by comparing itself with the others. It steps back if they are better off.
 // A problem that all nodes share, such as a store that is down, costs no node its duties.
@@ -38,7 +38,7 @@ const (
 	RecordsStale // other nodes may have stored changes that this node could not read
 	TilesStale   // as RecordsStale, and no other node confirms that the live board is still public
 	CutOff       // a larger group of nodes serves the board without this one
-	SpareHalf    // an equally large group serves the board too, and takes the players
+	LostTieBreak // an equally large group serves the board too, and takes the players
 	OtherBoard   // this node is alone, and a cluster with another board expects it as a member
 	Slow         // it is much slower than the others
 	Unstable     // it is Interrupted, and the others are not
@@ -48,9 +48,9 @@ const (
 	ClockFarOff  // its clock is off by several seconds
 )
 
-// forfeits says which duties each finding costs, and what operators read about it.
+// lostDuties says which duties each finding costs, and what operators read about it.
 // A cause comes before the findings that it can bring about: a slow node also misreads the others' clocks.
-var forfeits = []struct {
+var lostDuties = []struct {
 	finding Condition
 	duties  duty.Set
 	kind    board.FaultKind // "" if the finding names no fault
@@ -72,7 +72,7 @@ var forfeits = []struct {
 		board.FaultCut, "does not reach the other nodes: check its --join, its secret and the network",
 	},
 	{
-		SpareHalf, duty.TakePlayers,
+		LostTieBreak, duty.TakePlayers,
 		board.FaultCut, "serves the board apart from other nodes: check --join, the secret and the network",
 	},
 	{
@@ -89,10 +89,11 @@ var forfeits = []struct {
 	},
 	{finding: TilesStale, duties: duty.ShowTiles},
 	{
-		ClockOff, duty.Own | duty.Plan | duty.TakePlayers,
+		ClockOff, duty.Own | duty.Plan,
 		board.FaultClock, "has a clock that differs from the others, or has just jumped: check its time service",
 	},
-	{finding: ClockFarOff, duties: duty.Write | duty.ShowRecords}, // bans and sign-ins would end at the wrong time
+	// The node would let bans and sign-ins end at the wrong time.
+	{finding: ClockFarOff, duties: duty.Write | duty.ShowRecords | duty.TakePlayers},
 	{
 		ClockLeads, duty.Plan,
 		board.FaultClock, "has a clock that is ahead of the only other node: check the time service on both",
@@ -106,7 +107,7 @@ func (c Condition) HasAny(findings Condition) bool { return c&findings != 0 }
 // Duties returns what a node in this condition may do.
 func (c Condition) Duties() duty.Set {
 	duties := duty.All
-	for _, f := range forfeits {
+	for _, f := range lostDuties {
 		if c.HasAny(f.finding) {
 			duties &^= f.duties
 		}
@@ -116,7 +117,7 @@ func (c Condition) Duties() duty.Set {
 
 // Fault returns the main fault of a node in this condition, if it has one.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
-	for _, f := range forfeits {
+	for _, f := range lostDuties {
 		if c.HasAny(f.finding) && f.kind != "" {
 			return board.Fault{Machine: address, Kind: f.kind, Detail: f.detail}, true
 		}

@@ -6,12 +6,16 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
-// A node finds a fault within about 7 s. That leaves the balancer and the pages time to react within the 15 s of I10.
+// A node finds these faults within about 7 s. That leaves the balancer and the pages time to react within the 15 s of I10.
 const (
 	// storeSilentMs is how long the store may not answer. The node calls it every second.
 	storeSilentMs = 2500
-	// StoreGraceMs is how long only other nodes must have had the store. Nodes notice an outage at different moments.
-	StoreGraceMs = 3000
+	// StoreGraceMs is how long the store must fail here, while it works for a peer, before this node steps back.
+	// Nodes notice an outage of the whole store at different moments. Those up to 0.5.0 need olderReleaseGraceMs.
+	StoreGraceMs        = 3000
+	olderReleaseGraceMs = 15_000
+	// outOfTouchMs is how long a node may know nothing of the board, and still show it.
+	outOfTouchMs = storeSilentMs + StoreGraceMs
 
 	// A node is Lagging from laggingMs of latency on. From slowMs on, it yields to nodes that are not Lagging.
 	laggingMs = 200
@@ -30,7 +34,9 @@ const (
 
 // Decider finds a node's condition. It remembers how long symptoms have lasted. The zero value is ready for use.
 type Decider struct {
-	last Condition
+	last            Condition // 0 before the first decision
+	firstMs, lastMs int64     // the times of the first and the last decision
+	outvoted        bool      // the clock was far off when the node last had peers
 
 	behindOthers                           timer // runs while only other nodes have the store
 	recordsStale, tilesStale, cutOff, slow hold
@@ -40,6 +46,9 @@ type Decider struct {
 
 // Decide returns the node's condition. The node calls it about once a second.
 func (d *Decider) Decide(f *Facts) Condition {
+	if d.last == 0 {
+		d.firstMs, d.lastMs = f.NowMs, f.NowMs
+	}
 	c := Reported | f.Stage | ClockJumped.If(!f.ClockTrusted)
 	c |= NoStore.If(f.WritesFail || f.StoreSilentMs > storeSilentMs)
 	if !f.SoleOwner {
@@ -48,24 +57,29 @@ func (d *Decider) Decide(f *Facts) Condition {
 		c |= d.judgePace(f, c.HasAny(NoStore))
 		c |= d.judgeClock(f)
 	}
-	d.last = c
+	d.last, d.lastMs = c, f.NowMs
 	return c
 }
 
 // judgeStore finds out whether the board goes on without this node.
 // If no node has the store, nothing can change, so all keep showing the board.
 func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
-	lost := d.behindOthers.runsFor(f.NowMs, noStore && f.anyPeerWithout(NoStore)) >= StoreGraceMs
+	behindMs := d.behindOthers.update(f.NowMs, noStore && f.anyPeerWithout(NoStore))
+	reportsStore := func(peer Other) bool { return peer.Condition&(Reported|NoStore) == Reported }
+	lost := behindMs >= olderReleaseGraceMs || behindMs >= StoreGraceMs && slices.ContainsFunc(f.Peers, reportsStore)
 
-	// A node that hears neither the store nor most of the others must assume that the fault is its own.
-	silent := f.StoreSilentMs > storeSilentMs
-	alone := f.StoreSilentMs > storeSilentMs+StoreGraceMs && f.Missing > 1+len(f.Peers)
-	stillBehind := d.last.HasAny(RecordsStale) && silent
-	recordsStale := d.recordsStale.holds(f.NowMs, lost && silent || alone || stillBehind, recordsCatchUpMs)
+	// A node that hears neither the store nor most of the cluster must assume that the fault is its own.
+	// The exception is the only edge of an owner: it cannot tell, and its viewers keep the board if the owner dies.
+	heard := 1 + len(f.Peers)
+	inMinority := f.Missing > heard || f.Missing == heard && !f.Edge
+	alone := inMinority && f.StoreSilentMs > outOfTouchMs
+	wasFrozen := f.Expected > 0 && f.NowMs-d.lastMs > outOfTouchMs
+	missesChanges := f.StoreSilentMs > storeSilentMs && (lost || d.last.HasAny(RecordsStale))
+	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || alone || wasFrozen, recordsCatchUpMs)
 
 	// Tiles come from the peers. On a private board, the node would also have to know who is still a member.
-	confirmedPublic := !f.Private && !f.lacksSettings() && f.anyPeerWithout(RecordsStale)
-	tilesStale := d.tilesStale.holds(f.NowMs, recordsStale && !confirmedPublic, tilesCatchUpMs)
+	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale)
+	tilesStale := d.tilesStale.update(f.NowMs, recordsStale && !confirmedPublic, tilesCatchUpMs)
 
 	return StoreLost.If(lost) | RecordsStale.If(recordsStale) | TilesStale.If(recordsStale && tilesStale)
 }
@@ -75,22 +89,24 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 func (d *Decider) judgeGroup(f *Facts) Condition {
 	own := f.Group()
 	isOwn := func(address string) bool { return slices.Contains(own, address) }
-	outnumbered, spare := false, false
+	outnumbered, lostTie := false, false
 	for _, other := range f.Outsiders {
 		if !other.Condition.Duties().Has(duty.Own) || slices.ContainsFunc(other.Group, isOwn) {
 			continue
 		}
-		outnumbered = outnumbered || len(other.Group) > len(own)
-		spare = spare || len(other.Group) == len(own) && other.Group[0] < own[0]
+		tie := len(other.Group) == len(own)
+		keepsYielding := tie && d.last.HasAny(CutOff) // the other side may just be restarting a node
+		outnumbered = outnumbered || len(other.Group) > len(own) || keepsYielding
+		lostTie = lostTie || tie && other.Group[0] < own[0]
 	}
-	cutOff := d.cutOff.holds(f.NowMs, outnumbered || f.Isolated, tilesCatchUpMs)
-	return CutOff.If(cutOff) | SpareHalf.If(spare) | OtherBoard.If(len(own) == 1 && f.ForeignNodes > 1)
+	cutOff := d.cutOff.update(f.NowMs, outnumbered || f.Isolated, tilesCatchUpMs)
+	return CutOff.If(cutOff) | LostTieBreak.If(lostTie) | OtherBoard.If(len(own) == 1 && f.ForeignNodes > 1)
 }
 
 // judgePace finds a node that is slow or keeps dropping out. Such a node is better than none, so it steps back only
 // while at least half of the nodes are sound. Overload therefore cannot take out one node after the other.
 func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
-	slow := d.slow.holds(f.NowMs, f.StoreLatencyMs >= slowMs, slowHoldMs)
+	slow := d.slow.update(f.NowMs, f.StoreLatencyMs >= slowMs, slowHoldMs)
 	interrupted := d.isInterrupted(f)
 
 	others, sound := slices.Concat(f.Peers, f.Outsiders), 0
@@ -112,9 +128,9 @@ func (d *Decider) isInterrupted(f *Facts) bool {
 	silence := f.Expected > 1 && f.PeersSilentMs > interruptionMs
 	begins := silence && !d.inInterruption
 	d.inInterruption = silence
-	isSecond := begins && d.interruptedOnce.holds(f.NowMs, false, FlappingMs)
-	d.interruptedOnce.holds(f.NowMs, begins, FlappingMs)
-	return d.interruptedTwice.holds(f.NowMs, isSecond, FlappingMs)
+	isSecond := begins && d.interruptedOnce.update(f.NowMs, false, FlappingMs)
+	d.interruptedOnce.update(f.NowMs, begins, FlappingMs)
+	return d.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
 }
 
 // timer measures how long something has been true.
@@ -123,8 +139,8 @@ type timer struct {
 	sinceMs int64
 }
 
-// runsFor records whether the thing is true now, and returns for how many milliseconds it has been.
-func (t *timer) runsFor(nowMs int64, isTrue bool) int64 {
+// update records whether the thing is true now, and returns for how many milliseconds it has been.
+func (t *timer) update(nowMs int64, isTrue bool) int64 {
 	if !isTrue || !t.running {
 		t.running, t.sinceMs = isTrue, nowMs
 	}
@@ -134,8 +150,8 @@ func (t *timer) runsFor(nowMs int64, isTrue bool) int64 {
 // hold keeps a finding for a while after its cause has ended.
 type hold struct{ untilMs int64 }
 
-// holds records whether the cause is present now, and reports whether it was within the last holdMs.
-func (h *hold) holds(nowMs int64, cause bool, holdMs int64) bool {
+// update records whether the cause is present now, and reports whether it was within the last holdMs.
+func (h *hold) update(nowMs int64, cause bool, holdMs int64) bool {
 	if cause {
 		h.untilMs = nowMs + holdMs
 	}

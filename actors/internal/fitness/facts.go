@@ -6,12 +6,14 @@ import "slices"
 type Facts struct {
 	NowMs     int64 // monotonic
 	Address   string
+	InCluster bool
 	Edge      bool
 	SoleOwner bool      // it has the embedded store, so no other node can take over
 	Stage     Condition // any of Joining, Loading and Draining
 
 	StoreSilentMs  int64 // since the store last answered the node's regular call
 	StoreLatencyMs int64 // the typical duration of that call, including the wait for the processor
+	StoreSkewMs    int64 // how far the store's clock is ahead of this node's, roughly; 0 if that is unknown
 	WritesFail     bool
 
 	ClockTrusted    bool
@@ -30,13 +32,13 @@ type Facts struct {
 
 // Other is what a node knows about another one.
 type Other struct {
-	Address   string
-	Condition Condition
+	Address         string
+	Condition       Condition
+	SettingsVersion uint64
 
 	// Only a peer has these.
-	Edge            bool
-	SkewMs          int64 // how far its clock is ahead of this node's
-	SettingsVersion uint64
+	Edge   bool
+	SkewMs int64 // how far its clock is ahead of this node's
 
 	// Only an outsider has this.
 	Group []string // its own Facts.Group

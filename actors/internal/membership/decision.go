@@ -65,6 +65,7 @@ func (h *Health) decide() *decision {
 	_, trusted := h.node.Clock.Now()
 	d := &decision{clock: h.node.Clock.State()}
 	d.facts = h.gatherFacts(trusted)
+	h.peers.recordOutsiders(d.facts.NowMs, d.facts.Outsiders)
 	d.condition = h.decider.Decide(&d.facts)
 	d.duties = d.condition.Duties()
 	if before := h.decision.Swap(d); before != nil {
@@ -76,7 +77,7 @@ func (h *Health) decide() *decision {
 func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 	n := h.node
 	f := fitness.Facts{
-		NowMs: n.MonoMs(), Address: n.Self.Address,
+		NowMs: n.MonoMs(), Address: n.Self.Address, InCluster: n.Network != nil,
 		Edge: n.Role == node.RoleEdge, SoleOwner: n.Role == node.RoleOwnerWithEdges,
 		WritesFail: h.storeHealth().Err != nil, ClockTrusted: clockTrusted,
 		SettingsVersion: n.Rules().Version(), Private: n.Settings().Private, OthersServe: n.OthersServe(),
@@ -137,6 +138,11 @@ func (h *Health) KeepStoreContact() {
 	defer h.contact.withdraw()
 	h.contact.run(func() rosterEntry {
 		d := h.decide()
-		return rosterEntry{Condition: d.condition, Group: d.facts.Group()}
+		for _, outsider := range d.facts.Outsiders { // the other half of a split cluster cannot announce its changes
+			if outsider.SettingsVersion > d.facts.SettingsVersion {
+				h.router.NeedSettings(outsider.SettingsVersion)
+			}
+		}
+		return rosterEntry{Condition: d.condition, SettingsVersion: d.facts.SettingsVersion, Group: d.facts.Group()}
 	})
 }

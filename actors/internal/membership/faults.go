@@ -22,7 +22,7 @@ func (h *Health) NodeFaults() []board.Fault {
 	d := h.current()
 	faults := map[string]board.Fault{}
 	if n := h.nonMember.Load(); n != nil && d.facts.NowMs-n.atMs < nonMemberMs && !h.router.Ownership.Alive(n.address) {
-		faults[n.address], _ = fitness.SpareHalf.Fault(n.address)
+		faults[n.address], _ = fitness.LostTieBreak.Fault(n.address)
 	}
 	for _, fault := range h.peers.faults() {
 		faults[fault.Machine] = fault
@@ -30,7 +30,7 @@ func (h *Health) NodeFaults() []board.Fault {
 	for _, outsider := range d.facts.Outsiders { // it runs, and knows best what is wrong with it
 		if fault, found := outsider.Condition.Fault(outsider.Address); found {
 			faults[outsider.Address] = fault
-		} else if d.condition.HasAny(fitness.CutOff | fitness.SpareHalf) {
+		} else if d.condition.HasAny(fitness.CutOff | fitness.LostTieBreak) {
 			delete(faults, outsider.Address)
 		}
 	}
@@ -40,9 +40,9 @@ func (h *Health) NodeFaults() []board.Fault {
 	return slices.Collect(maps.Values(faults))
 }
 
-// OutsideFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
+// HostAndJoinFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
 // A faulty node returns none, because it would blame them for its own fault.
-func (h *Health) OutsideFaults() (faults []board.Fault) {
+func (h *Health) HostAndJoinFaults() (faults []board.Fault) {
 	if _, faulty := h.current().condition.Fault(""); faulty {
 		return nil
 	}

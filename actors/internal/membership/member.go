@@ -68,6 +68,8 @@ func (m *Member) knowsPeerClocks() bool {
 	switch {
 	case m.node.Role == node.RoleOwnerWithEdges:
 		return true
+	case m.health.contact.awaitsRoster():
+		return false
 	case others == 0:
 		return !m.health.contact.othersMayRun()
 	case m.node.Role == node.RoleEdge:

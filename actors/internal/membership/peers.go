@@ -32,17 +32,17 @@ type Peers struct {
 
 	ownWatchers atomic.Pointer[func() int]
 
-	mu         sync.Mutex // guards the fields below
-	statuses   map[string]PeerStatus
-	watchers   map[string]watcherShare
-	attendance attendance
-	heardMs    int64 // when the newest status arrived, monotonic; 0 before the first
+	mu       sync.Mutex // guards the fields below
+	statuses map[string]PeerStatus
+	watchers map[string]watcherShare
+	members  knownMembers
+	heardMs  int64 // when the newest status arrived, monotonic; 0 before the first
 }
 
 // NewPeers returns the Peers of a node that has not heard from any other.
 func NewPeers(n *node.State) *Peers {
 	return &Peers{
-		node: n, statuses: map[string]PeerStatus{}, watchers: map[string]watcherShare{}, attendance: attendance{},
+		node: n, statuses: map[string]PeerStatus{}, watchers: map[string]watcherShare{}, members: knownMembers{},
 	}
 }
 
@@ -79,7 +79,7 @@ func (p *Peers) record(from string, m envelope.NodeStatus) (isNew bool) {
 	before, known := p.statuses[from]
 	p.statuses[from] = PeerStatus{NodeStatus: m, atMs: mono, clocks: before.withReading(m.WallMs - mono)}
 	p.heardMs = mono
-	p.attendance.recordStatus(mono, from, fitness.Condition(m.Condition))
+	p.members.recordStatus(mono, from, fitness.Condition(m.Condition))
 	return !known
 }
 
@@ -90,7 +90,7 @@ func (p *Peers) recordView(alive func(address string) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.statuses, func(address string, _ PeerStatus) bool { return !alive(address) })
-	p.attendance.recordView(p.node.MonoMs(), others)
+	p.members.recordView(p.node.MonoMs(), others)
 }
 
 // addFacts fills in what gossip and the statuses say.
@@ -114,11 +114,20 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 			SkewMs: status.SkewMs(wallMs, monoMs), SettingsVersion: status.SettingsVersion,
 		})
 	}
-	p.attendance.forgetReplaced(monoMs)
-	missing, stopped := p.attendance.absent(monoMs)
-	f.Missing, f.Expected = len(missing), len(p.attendance)-len(stopped)
+	p.members.forgetReplaced(monoMs)
+	missing, stopped := p.members.absent(monoMs)
+	f.Missing, f.Expected = len(missing), len(p.members)-len(stopped)
 	if p.heardMs != 0 {
 		f.PeersSilentMs = monoMs - p.heardMs
+	}
+}
+
+// recordOutsiders records what the roster says about members that this node does not hear.
+func (p *Peers) recordOutsiders(nowMs int64, outsiders []fitness.Other) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, outsider := range outsiders {
+		p.members.recordCondition(nowMs, outsider.Address, outsider.Condition)
 	}
 }
 
@@ -127,7 +136,7 @@ func (p *Peers) faults() (faults []board.Fault) {
 	nowMs := p.node.MonoMs()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for address, member := range p.attendance {
+	for address, member := range p.members {
 		if fault, found := member.fault(nowMs, address); found {
 			faults = append(faults, fault)
 		}
@@ -135,11 +144,11 @@ func (p *Peers) faults() (faults []board.Fault) {
 	return faults
 }
 
-// Stopped returns the addresses of the members that have announced their end, and have not been replaced.
+// Stopped returns the addresses of the members that have shut down gracefully, and have not been replaced.
 func (p *Peers) Stopped() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	_, stopped := p.attendance.absent(p.node.MonoMs())
+	_, stopped := p.members.absent(p.node.MonoMs())
 	return stopped
 }
 
@@ -147,7 +156,7 @@ func (p *Peers) Stopped() []string {
 func (p *Peers) heardWithin(address string, ms int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	member := p.attendance[address]
+	member := p.members[address]
 	return member != nil && p.node.MonoMs()-member.heardMs <= ms
 }
 

@@ -45,7 +45,7 @@ var faultReasons = []struct {
 	{fitness.StoreLost, reasonStoreFailsOnlyHere, "store: other nodes reach it: this node owns nothing until it does"},
 	{fitness.RecordsStale, reasonStoreFailsOnlyHere, "store: this node may have missed changes, and has to catch up"},
 	{fitness.CutOff, reasonIsolated, "messages reach too few of the other nodes: this node owns nothing"},
-	{fitness.SpareHalf, reasonNonMember, "a node that is no member serves this board: nodes have to join each other"},
+	{fitness.LostTieBreak, reasonNonMember, "a node outside this cluster also serves the board: check --join"},
 	{fitness.Slow, reasonSlow, "this node is much slower than the others: it owns nothing"},
 	{fitness.Unstable, reasonUnstable, "this node keeps losing the others: it owns nothing"},
 }

@@ -25,16 +25,17 @@ const (
 // rosterEntry is what a node writes about itself into the roster, as JSON.
 type rosterEntry struct {
 	// Beat changes with each write. Readers watch for that, so they need not trust the writer's clock.
-	Beat      uint64            `json:"beat,string"`
-	Condition fitness.Condition `json:"condition"`
-	Group     []string          `json:"group"`
+	Beat            uint64            `json:"beat,string"`
+	Condition       fitness.Condition `json:"condition"`
+	SettingsVersion uint64            `json:"settings"`
+	Group           []string          `json:"group"`
 }
 
 // watchedEntry is another node's entry, and what this node has seen of it.
 type watchedEntry struct {
 	rosterEntry
-	sinceMs int64 // when this node first read this beat, monotonic
-	changes bool  // it has read an earlier beat too
+	sinceMs      int64 // when this node first read this beat, monotonic
+	seenChanging bool  // it has read an earlier beat too
 }
 
 // storeContact calls the store once a second. So the node soon knows when it has lost the store, or is slow.
@@ -44,6 +45,7 @@ type storeContact struct {
 
 	mu          sync.Mutex              // guards the fields below
 	answeredMs  int64                   // when the store last answered, monotonic
+	clockMs     int64                   // the store's clock minus the monotonic one; 0 if that is unknown
 	latenciesMs []int64                 // oldest first
 	entries     map[string]watchedEntry // by address; nil before the first answer
 }
@@ -57,9 +59,10 @@ func (s *storeContact) run(own func() rosterEntry) {
 	s.mu.Lock()
 	s.answeredMs = max(dueMs, 1) // the node has just loaded its board
 	s.mu.Unlock()
+	s.write(own()) // so that the first answer has the store's time
 	for {
-		if entries, err := s.read(); err == nil {
-			s.record(dueMs, entries)
+		if entries, storeMs, err := s.read(); err == nil {
+			s.record(dueMs, entries, storeMs)
 			s.write(own())
 		}
 		dueMs = s.node.MonoMs() + contactEveryMs
@@ -69,12 +72,12 @@ func (s *storeContact) run(own func() rosterEntry) {
 	}
 }
 
-func (s *storeContact) read() (map[string][]byte, error) {
+func (s *storeContact) read() (entries map[string][]byte, storeMs int64, _ error) {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, contactTimeout)
 	defer cancel()
 	if s.node.Roster == nil { // on an edge, any call will do
 		_, err := s.node.Store.Meta(ctx)
-		return nil, err
+		return nil, 0, err
 	}
 	return s.node.Roster.RosterEntries(ctx)
 }
@@ -92,13 +95,16 @@ func (s *storeContact) write(entry rosterEntry) {
 }
 
 // record keeps the answer to a call that was due at dueMs.
-func (s *storeContact) record(dueMs int64, values map[string][]byte) {
+func (s *storeContact) record(dueMs int64, values map[string][]byte, storeMs int64) {
 	nowMs := s.node.MonoMs()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.answeredMs = max(nowMs, 1)
 	s.latenciesMs = append(s.latenciesMs, nowMs-dueMs)
 	s.latenciesMs = s.latenciesMs[max(0, len(s.latenciesMs)-latenciesKept):]
+	if storeMs != 0 && nowMs-dueMs <= contactTimeout.Milliseconds() { // otherwise the process may have been frozen
+		s.clockMs = storeMs - nowMs
+	}
 
 	before := s.entries
 	s.entries = map[string]watchedEntry{}
@@ -109,18 +115,22 @@ func (s *storeContact) record(dueMs int64, values map[string][]byte) {
 		}
 		watched, known := before[address]
 		if !known || watched.Beat != entry.Beat {
-			watched = watchedEntry{rosterEntry: entry, sinceMs: nowMs, changes: known}
+			watched = watchedEntry{rosterEntry: entry, sinceMs: nowMs, seenChanging: known}
 		}
 		s.entries[address] = watched
 	}
 }
 
-// addFacts fills in the store's silence and latency, and the running nodes that are not among f.Peers.
+// addFacts fills in the store's silence, clock and latency, and the running nodes that are not among f.Peers.
 func (s *storeContact) addFacts(f *fitness.Facts) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.answeredMs != 0 {
 		f.StoreSilentMs = f.NowMs - s.answeredMs
+	}
+	if s.clockMs != 0 {
+		wallMs, monoMs := s.node.Clock.Read()
+		f.StoreSkewMs = s.clockMs + monoMs - wallMs
 	}
 	if len(s.latenciesMs) > latenciesKept/2 {
 		sorted := slices.Sorted(slices.Values(s.latenciesMs))
@@ -128,8 +138,10 @@ func (s *storeContact) addFacts(f *fitness.Facts) {
 	}
 	group := f.Group()
 	for address, entry := range s.entries {
-		if entry.changes && f.NowMs-entry.sinceMs <= rosterStaleMs && !slices.Contains(group, address) {
-			f.Outsiders = append(f.Outsiders, fitness.Other{Address: address, Condition: entry.Condition, Group: entry.Group})
+		if entry.seenChanging && f.NowMs-entry.sinceMs <= rosterStaleMs && !slices.Contains(group, address) {
+			f.Outsiders = append(f.Outsiders, fitness.Other{
+				Address: address, Condition: entry.Condition, SettingsVersion: entry.SettingsVersion, Group: entry.Group,
+			})
 		}
 	}
 }
@@ -143,6 +155,13 @@ func (s *storeContact) othersMayRun() bool {
 			return true
 		}
 	}
+	return false
+}
+
+// awaitsRoster reports whether the store has a roster that the node has not read yet.
+func (s *storeContact) awaitsRoster() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	return s.node.Roster != nil && s.entries == nil
 }
 

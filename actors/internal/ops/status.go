@@ -162,8 +162,8 @@ func (o *Operator) Cluster(context.Context) board.ClusterReport {
 	return report
 }
 
-// OutsideFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
-func (o *Operator) OutsideFaults() []board.Fault { return o.health.OutsideFaults() }
+// HostAndJoinFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses.
+func (o *Operator) HostAndJoinFaults() []board.Fault { return o.health.HostAndJoinFaults() }
 
 // OthersServe reports whether another node can take over what this one gives up.
 func (o *Operator) OthersServe() bool { return o.node.OthersServe() }

@@ -19,9 +19,10 @@ type remoteStripe struct {
 }
 
 type remotePlacement struct {
-	message user.PlaceTile
-	to      string // address of the node that got the last copy
-	resent  bool   // this node has sent more than one copy
+	message   user.PlaceTile
+	to        string // address of the node that got the last copy
+	resent    bool   // this node has sent more than one copy
+	hasAnswer bool   // one of those copies is answered, so retrying is up to the client
 }
 
 func (t *remotePlacements) stripe(id wire.SessionID) *remoteStripe {
@@ -40,6 +41,16 @@ func (t *remotePlacements) add(m user.PlaceTile, to string) {
 	stripe.unanswered[id] = &remotePlacement{message: m, to: to}
 	if _, ok := stripe.acceptedTurn[id]; !ok {
 		stripe.acceptedTurn[id] = 0
+	}
+}
+
+// dropAnswered ends the tracking of a placement that the client now retries on this node, so that it hears a refusal.
+func (t *remotePlacements) dropAnswered(id wire.SessionID) {
+	stripe := t.stripe(id)
+	stripe.mu.Lock()
+	defer stripe.mu.Unlock()
+	if p := stripe.unanswered[id]; p != nil && p.hasAnswer {
+		delete(stripe.unanswered, id)
 	}
 }
 
@@ -70,7 +81,11 @@ func (t *remotePlacements) answered(id wire.SessionID, outcome board.PlaceOutcom
 	if p == nil || p.message.Request.Nonce != outcome.Nonce || outcome.Verdict == board.VerdictCharged {
 		return outcome // it answers another placement, or "accepted" will follow
 	}
-	delete(stripe.unanswered, id)
+	if p.resent && outcome.Verdict != board.VerdictAccepted {
+		p.hasAnswer = true // the entry stays, because the other copies get answers too
+	} else {
+		delete(stripe.unanswered, id)
+	}
 	if outcome.Verdict == board.VerdictRefused && p.resent && outcome.Code != board.CodeSuperseded {
 		return unknownInsteadOf(outcome, p.message.Request.Colour) // another copy may still be accepted
 	}
@@ -98,7 +113,7 @@ func (t *remotePlacements) orphans(ownership Ownership, includeResent bool) []us
 		stripe := &t[i]
 		stripe.mu.Lock()
 		for _, p := range stripe.unanswered {
-			if !ownership.Alive(p.to) || includeResent && p.resent {
+			if !p.hasAnswer && (!ownership.Alive(p.to) || includeResent && p.resent) {
 				p.to, p.resent = ownership.ShardOwner(p.message.Request.User.Shard()), true
 				orphans = append(orphans, p.message)
 			}

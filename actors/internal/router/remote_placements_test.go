@@ -41,6 +41,16 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want || want == board.VerdictUnknown && (o.WaitMs > user.BusyRetryMs || o.Code != board.CodeOK) {
 			t.Errorf("%v after a resend: got %+v, want %v", code, o, want)
 		}
+		if o := answer(board.VerdictRefused, code, 7); o.Verdict != want {
+			t.Errorf("%v for the second of three copies: got %+v, want %v", code, o, want)
+		}
+		if n := len(remote.orphans(singleNode{"c:1"}, true)); n != 0 {
+			t.Errorf("got %d orphans after an answer, want 0", n)
+		}
+		remote.dropAnswered(1)
+		if o := answer(board.VerdictRefused, code, 7); o.Code != code {
+			t.Errorf("%v for the client's own retry: got %+v, want the refusal", code, o)
+		}
 	}
 	add()
 	remote.forget(1)

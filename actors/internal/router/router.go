@@ -64,6 +64,9 @@ func (r *Router) Place(m user.PlaceTile) {
 	shard := addressed.User.Shard()
 	owner := r.Ownership.ShardOwner(shard)
 	if owner == r.node.Self.Address {
+		if r.node.Network != nil {
+			r.remote.dropAnswered(m.ReplyTo.Session)
+		}
 		r.node.Env.Send(r.Local.Shards[shard], addressed)
 		return
 	}

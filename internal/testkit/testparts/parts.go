@@ -22,6 +22,7 @@ var parts = []part{
 		"store/cassandra/load_test.go",
 		"store/cassandra/read_test.go",
 		"store/cassandra/released_test.go",
+		"store/cassandra/roster_test.go",
 		"store/cassandra/unknown_outcome_test.go",
 		"TestClusterInAStorm",
 		"TestNamesInACluster",

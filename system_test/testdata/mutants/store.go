@@ -27,7 +27,7 @@ const (
 func mutantStore(s store.Store) store.Store {
 	name := os.Getenv("PLACED_MUTANT")
 	switch name {
-	case mutantNone:
+	case mutantNone, "no-avoiding", "all-leave", "early-plans", "stale-readers": // these need only their patches
 		return s
 	case mutantGap:
 		feed.IgnoreGaps = true

@@ -14,7 +14,7 @@ const freeBytesMin = 16 << 20
 
 // localFaults returns the faults that only this node may see.
 func (n *Node) localFaults() []board.Fault {
-	faults := n.system.Operator.OutsideFaults()
+	faults := n.system.Operator.HostAndJoinFaults()
 	if n.config.Store != storeCassandra && !n.config.isEdge() {
 		return faults
 	}

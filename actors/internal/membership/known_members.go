@@ -13,31 +13,36 @@ import (
 // absentKeptMs is how long a node remembers a member that has neither returned nor been replaced.
 const absentKeptMs = 3_600_000
 
-// attendance remembers the other members, also after gossip has forgotten them. So the node knows who is missing.
+// knownMembers remembers the other members, also after gossip has forgotten them. So the node knows who is missing.
 // Its keys are addresses, and its times are monotonic. Peers guards it.
-type attendance map[string]*attendee
+type knownMembers map[string]*knownMember
 
-type attendee struct {
+type knownMember struct {
 	incarnation uint64
-	joinedMs    int64 // when this address was first a member
-	heardMs     int64 // of its newest status, or when its process joined
-	condition   fitness.Condition
-	starting    bool    // it is a member, but its process has sent no status yet
-	leaving     bool    // it has announced that it stops
-	hasReplaced bool    // it has taken the place of an absent member
-	crashesMs   []int64 // when it last came back from a crash, at most twice
+	joinedMs    int64             // when this address was first a member
+	heardMs     int64             // of its newest status, or when its process joined
+	condition   fitness.Condition // from that status, or from the roster
+	conditionMs int64             // when the condition was current
+	wasHeard    bool              // some process at this address has sent a status
+	starting    bool              // it is a member, but its process has sent no status yet
+	leaving     bool              // it has announced that it stops
+	hasReplaced bool              // it has taken the place of an absent member
+	crashesMs   []int64           // when it last came back from a crash, at most twice
 }
 
 // recordView records the other members of a new view.
-func (a attendance) recordView(nowMs int64, members []node.Peer) {
+func (a knownMembers) recordView(nowMs int64, members []node.Peer) {
 	for address, known := range a {
 		isMember := slices.ContainsFunc(members, func(m node.Peer) bool { return m.Address == address })
 		known.starting = known.starting && isMember
+		if !isMember && !known.wasHeard { // it died before this node started, and this node may be its replacement
+			delete(a, address)
+		}
 	}
 	for _, m := range members {
 		known := a[m.Address]
 		if known == nil {
-			known = &attendee{incarnation: m.Incarnation, joinedMs: nowMs, heardMs: nowMs, starting: true}
+			known = &knownMember{incarnation: m.Incarnation, joinedMs: nowMs, heardMs: nowMs, starting: true}
 			a[m.Address] = known
 		}
 		if known.incarnation != m.Incarnation {
@@ -49,26 +54,34 @@ func (a attendance) recordView(nowMs int64, members []node.Peer) {
 }
 
 // recordStatus records the status of a member.
-func (a attendance) recordStatus(nowMs int64, address string, condition fitness.Condition) {
+func (a knownMembers) recordStatus(nowMs int64, address string, condition fitness.Condition) {
 	if known := a[address]; known != nil {
-		known.heardMs, known.condition, known.starting = nowMs, condition, false
+		known.heardMs, known.wasHeard, known.starting = nowMs, true, false
+	}
+	a.recordCondition(nowMs, address, condition)
+}
+
+// recordCondition records what a member, present or absent, says about itself.
+func (a knownMembers) recordCondition(nowMs int64, address string, condition fitness.Condition) {
+	if known := a[address]; known != nil {
+		known.condition, known.conditionMs = condition, nowMs
 		known.leaving = known.leaving || condition.HasAny(fitness.Draining)
 	}
 }
 
-// recordCrash continues the crashes of an earlier process, unless that has announced its end.
-func (m *attendee) recordCrash(atMs int64, earlier *attendee) {
+// recordCrash copies the earlier process's last crash time and adds this one, unless it stopped gracefully.
+func (m *knownMember) recordCrash(atMs int64, earlier *knownMember) {
 	if !earlier.leaving {
 		newest := earlier.crashesMs[max(0, len(earlier.crashesMs)-1):]
 		m.crashesMs = append(slices.Clone(newest), atMs)
 	}
 }
 
-func (m *attendee) isAbsent(nowMs int64) bool { return !m.starting && nowMs-m.heardMs > peerStaleMs }
+func (m *knownMember) isAbsent(nowMs int64) bool { return !m.starting && nowMs-m.heardMs > peerStaleMs }
 
 // forgetReplaced forgets one absent member for each that has joined since, and those that left long ago.
 // In a container, a node gets a new address with each start.
-func (a attendance) forgetReplaced(nowMs int64) {
+func (a knownMembers) forgetReplaced(nowMs int64) {
 	addresses := slices.Sorted(maps.Keys(a))
 	for _, address := range addresses {
 		absent := a[address]
@@ -89,8 +102,8 @@ func (a attendance) forgetReplaced(nowMs int64) {
 	}
 }
 
-// absent returns the members that have vanished, and those that have announced their end, sorted.
-func (a attendance) absent(nowMs int64) (missing, stopped []string) {
+// absent returns the members that have vanished, and those that have shut down gracefully, sorted.
+func (a knownMembers) absent(nowMs int64) (missing, stopped []string) {
 	for _, address := range slices.Sorted(maps.Keys(a)) {
 		switch known := a[address]; {
 		case known.isAbsent(nowMs) && known.leaving:
@@ -103,9 +116,9 @@ func (a attendance) absent(nowMs int64) (missing, stopped []string) {
 }
 
 // fault returns what is wrong with a member, if anything.
-func (m *attendee) fault(nowMs int64, address string) (board.Fault, bool) {
+func (m *knownMember) fault(nowMs int64, address string) (board.Fault, bool) {
 	silentMs := nowMs - m.heardMs
-	comesAndGoes := m.condition.HasAny(fitness.Slow|fitness.Unstable) && silentMs < fitness.FlappingMs
+	comesAndGoes := m.condition.HasAny(fitness.Slow|fitness.Unstable) && nowMs-m.conditionMs < fitness.FlappingMs
 	switch {
 	case m.leaving:
 		return board.Fault{}, false

@@ -1,0 +1,98 @@
+package fitness
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/internal/duty"
+)
+
+// The cases that a cluster of three peers cannot show. actors/faulty_node_test.go has the others.
+func TestDecide(t *testing.T) {
+	const (
+		hour     = 3_600_000
+		outdated = duty.ShowTiles | duty.ShowRecords | duty.TakePlayers
+	)
+	owner := func(skewMs int64) Other { return Other{Address: "a", SkewMs: skewMs, Condition: Reported} }
+	edge := func(skewMs int64, c Condition) Other {
+		return Other{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
+	}
+	for name, c := range map[string]struct {
+		facts Facts
+		lost  duty.Set
+	}{
+		"a single node without its store": {Facts{StoreSilentMs: hour, StoreLatencyMs: hour}, 0},
+		"an owner, whatever its edges say": {
+			Facts{SoleOwner: true, WritesFail: true, Peers: []Other{edge(hour, 0), edge(hour, 0)}}, 0,
+		},
+		"the only edge of a dead owner": {Facts{Edge: true, StoreSilentMs: hour, Missing: 1}, 0},
+		"two edges of a dead owner": {
+			Facts{Edge: true, StoreSilentMs: hour, Missing: 1, Peers: []Other{edge(0, NoStore)}}, 0,
+		},
+		"an edge that hears nobody": {Facts{Edge: true, StoreSilentMs: hour, Missing: 2}, outdated},
+		"an edge of a private board without its owner": {
+			Facts{Edge: true, StoreSilentMs: hour, Private: true, Peers: []Other{edge(0, 0)}}, outdated | duty.Own,
+		},
+		"an edge whose clock is 2 s off":     {Facts{Edge: true, Peers: []Other{owner(2000)}}, 0},
+		"an edge whose clock is an hour off": {Facts{Edge: true, Peers: []Other{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"edges that agree against the owner": {Facts{Edge: true, Peers: []Other{owner(hour), edge(0, 0)}}, 0},
+		"the later of two clocks":            {Facts{Peers: []Other{owner(-hour)}}, duty.Plan},
+		"the earlier of two clocks":          {Facts{Peers: []Other{owner(hour)}}, 0},
+		"a clock that is 1 s off": {
+			Facts{Peers: []Other{owner(1000), owner(1000)}}, duty.Own | duty.Plan,
+		},
+		"the store outvotes one of two clocks":        {Facts{StoreSkewMs: hour, Peers: []Other{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"two clocks outvote the store":                {Facts{StoreSkewMs: hour, Peers: []Other{owner(0)}}, 0},
+		"a single node and a store with another time": {Facts{StoreSkewMs: hour}, 0},
+		"one of two nodes that hears nothing":         {Facts{StoreSilentMs: hour, Missing: 1}, outdated},
+		"an older release has not noticed the outage": {Facts{StoreSilentMs: hour, Peers: []Other{{Address: "a"}}}, 0},
+		"only writes fail":                            {Facts{WritesFail: true, Peers: []Other{owner(0)}}, duty.Own | duty.TakePlayers},
+		"a first node with the wrong keyspace":        {Facts{ForeignNodes: 2}, duty.TakePlayers},
+		"a lone node that refuses one other":          {Facts{ForeignNodes: 1}, 0},
+		"a larger group that is stopping": {
+			Facts{Outsiders: []Other{{Condition: Draining, Group: []string{"a", "b"}}}}, 0,
+		},
+	} {
+		var d Decider
+		f := c.facts
+		f.Address, f.ClockTrusted = "c", true
+		d.Decide(&f)
+		f.NowMs += StoreGraceMs
+		if got := duty.All &^ d.Decide(&f).Duties(); got != c.lost {
+			t.Errorf("%s gives up %q, want %q", name, got, c.lost)
+		}
+	}
+}
+
+// After a freeze, old messages make all look well. The node must still catch up before it shows anything.
+func TestThawedNodeCatchesUpFirst(t *testing.T) {
+	var d Decider
+	f := Facts{ClockTrusted: true, Expected: 2, Peers: []Other{{}, {}}}
+	d.Decide(&f)
+	f.NowMs += 60_000
+	if duties := d.Decide(&f).Duties(); duties.Has(duty.ShowTiles) || duties.Has(duty.ShowRecords) {
+		t.Errorf("it may %v", duties)
+	}
+}
+
+// A stray node must not take the players from a cluster of two while that restarts one node.
+func TestStrayNodeKeepsYielding(t *testing.T) {
+	var d Decider
+	f := Facts{Address: "a", ClockTrusted: true, Outsiders: []Other{{Group: []string{"b", "c"}}}}
+	for ; f.NowMs < 20_000; f.NowMs += 1000 {
+		if !d.Decide(&f).HasAny(CutOff) {
+			t.Fatalf("it serves after %d ms", f.NowMs)
+		}
+		f.Outsiders[0].Group = []string{"b"}
+	}
+}
+
+// The store's clock alone may delay a node, but must not keep the board closed.
+func TestLoneNodeTrustsItsClockInTheEnd(t *testing.T) {
+	var d Decider
+	f := Facts{InCluster: true, ClockTrusted: true, StoreSkewMs: 60_000}
+	first := d.Decide(&f).Duties()
+	f.NowMs += secondOpinionMs
+	if later := d.Decide(&f).Duties(); first != duty.ShowTiles || later != duty.All {
+		t.Errorf("it may %q at first, and %q later", first, later)
+	}
+}
