@@ -31,6 +31,7 @@ const (
 	causeSlow        = "is slow"
 	causeOverloaded  = "is overloaded"
 	causeCertificate = "has a certificate that placed cannot verify"
+	causeClock       = "has a wrong clock"
 	causeErrors      = "answers with errors"
 )
 
@@ -215,6 +216,9 @@ func probeTimedOut(err error) bool {
 
 // causeOf says what an error reveals about the host that was asked.
 func causeOf(err error) string {
+	if errors.Is(err, errWrongClock) {
+		return causeClock
+	}
 	if _, refused := errors.AsType[*tls.CertificateVerificationError](err); refused {
 		return causeCertificate
 	}

@@ -109,13 +109,22 @@ func (p *hostProber) logChanges(hosts []*gocql.HostInfo) {
 	p.logged = logged
 }
 
+// hostProbe counts, so that the answer has the host's time although no row matches.
+const hostProbe = "SELECT count(*), currentTimestamp() FROM KEYSPACE.board WHERE id = ?"
+
 // probeHost makes a serial read through one host. Like a commit, that needs the fastest quorum of replicas and their
 // commit logs. A plain read asks only some replicas, so a frozen replica would make a healthy host look slow.
 //
 // The row does not exist. Its key differs for each store and host, so that probes contend with nothing.
 func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	key := fmt.Sprintf("probe %x %s", s.probeID, host.HostID())
-	err := s.readSerial(onHost(ctx, host), serialRead, key).Exec()
+	var rows int64
+	var hostTime time.Time
+	sent := time.Now()
+	err := s.readSerial(onHost(ctx, host), hostProbe, key).Scan(&rows, &hostTime)
+	if err == nil {
+		return s.clocks.check(sent, hostTime, time.Now())
+	}
 	if cause := s.session.addresses.failure(host); cause != nil && errors.Is(err, gocql.ErrNoConnections) {
 		return fmt.Errorf("%w: %w", err, cause)
 	}

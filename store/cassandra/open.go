@@ -55,7 +55,7 @@ var preparedAtOpen = []string{
 	journalHead, journalFirst, journalUpdate, journalRowWrite, journalPage,
 	blockInsert, blockSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
 	boardRead, formatWrite, serialRead,
-	rosterWrite, rosterRead,
+	rosterWrite, rosterRead, hostProbe,
 }
 
 // prepare makes the driver look up the statements' partition keys. It would do so on first use, but on any host, even

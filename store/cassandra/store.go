@@ -55,6 +55,7 @@ type Store struct {
 
 	prober  *hostProber
 	probeID uint64 // random; see probeHost
+	clocks  hostClocks
 
 	metrics         *metrics
 	log             *slog.Logger

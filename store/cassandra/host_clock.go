@@ -1,0 +1,37 @@
+package cassandra
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// hostClockErrorMax is how far a host's clock may be from this machine's.
+const hostClockErrorMax = 5 * time.Second
+
+// errWrongClock fails the probe of a host whose clock is wrong. A host gives its time to the writes that it
+// coordinates. With a fast clock, they would hide later writes. With a slow one, they would be ignored.
+var errWrongClock = errors.New("the host's clock is wrong")
+
+// hostClocks compares the hosts' clocks with this machine's. It is safe for concurrent use.
+type hostClocks struct {
+	mu       sync.Mutex // guards agreedAt
+	agreedAt time.Time  // when some host last had this machine's time
+}
+
+// check judges the time that a host has read between sent and answered. It blames the host only if another agrees with
+// this machine, whose own clock may be the wrong one.
+func (c *hostClocks) check(sent, hostTime, answered time.Time) error {
+	off := max(sent.Sub(hostTime), hostTime.Sub(answered))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if off <= hostClockErrorMax {
+		c.agreedAt = answered
+		return nil
+	}
+	if answered.Sub(c.agreedAt) > hostProbeMax {
+		return nil
+	}
+	return fmt.Errorf("%w by %v", errWrongClock, off.Round(time.Second))
+}
