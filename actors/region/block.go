@@ -37,11 +37,12 @@ type Block struct {
 	commits    partition.Committer
 	rules      *partition.Rules
 
-	loaded    bool
-	loading   bool
-	loadAtMs  int64 // earliest time of the next load
-	conflict  partition.Conflict
-	headCheck partition.HeadCheck
+	loaded         bool
+	loading        bool
+	loadAtMs       int64 // earliest time of the next load
+	conflict       partition.Conflict
+	headCheck      partition.HeadCheck
+	scheduledCheck bool // headCheck has asked for the check that is under way
 
 	state                *store.BlockState
 	queue                []*queueEntry
@@ -136,6 +137,7 @@ func (b *Block) Tick(wallMs int64) []Effect {
 	}
 	if b.loaded && b.node.Shared && b.headCheck.Due(wallMs) {
 		b.headCheck.Reschedule(wallMs)
+		b.scheduledCheck = true
 		b.emit(CheckHead{Block: b.id, Generation: b.generation})
 	}
 	b.advance(wallMs)

@@ -16,7 +16,11 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 		return
 	}
 	if m.Head.Version <= b.commits.Version {
-		b.headCheck.BackOff(wallMs)
+		// Each membership change causes an extra check. If those counted, a few would delay the next one by minutes.
+		if b.scheduledCheck {
+			b.headCheck.BackOff(wallMs)
+		}
+		b.scheduledCheck = false
 		return
 	}
 	b.needSettings(m.Head)
