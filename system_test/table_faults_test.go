@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -249,7 +250,7 @@ func (s *site) runPreviousRelease() func() {
 	s.alert = "PlacedVersionsDiffer"
 	s.isNamed = func(r board.ClusterReport) bool {
 		return slices.ContainsFunc(r.Members, func(m board.NodeReport) bool {
-			return s.isFaulty(m.Address) && m.Version == fromPreviousRelease.from
+			return s.isFaulty(m.Address) && strings.Contains(m.Version, fromPreviousRelease.from)
 		})
 	}
 	binary := releasedBinary(s.t, fromPreviousRelease.from)

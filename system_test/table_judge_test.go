@@ -64,9 +64,11 @@ func (l *lastSeen) record(at time.Time, format string, a ...any) {
 }
 
 func startJudge(s *site) *judge {
+	checked := time.After(5 * time.Second) // a node misses the balancer's checks only after it has had some
 	s.startPlayers()
 	j := &judge{host: prepareEvent(s)}
 	s.storm.awaitEveryone()
+	<-checked
 	report, err := s.witness.admin().Cluster(s.t.Context())
 	s.must(err)
 	if s.isFaulty(report.JobsNode) != (s.machine == jobsNode) {

@@ -16,6 +16,7 @@ const balancerCheck = "/readyz?for=balancer"
 // A node that may have missed a removal must refuse every route, also one that is added later.
 func TestOutdatedNodeShowsNothing(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
+		defer h.deps.Workers.Start(dutiesWorker(h.fake.Duties, h.sessions))()
 		viewer := h.dial()
 		next(t, viewer)
 		h.fake.lostDuties.Store(uint32(duty.ShowRecords))

@@ -987,6 +987,19 @@ export type ClusterReport = {
     readonly node: string;
     readonly members: readonly NodeReport[];
     readonly upgrade?: UpgradeReport;
+    /** @description Address of the node that runs the jobs. */
+    readonly jobs_node?: string;
+    readonly faults?: readonly Fault[];
+    /** @description Addresses of the nodes that were stopped within the last hour, and not replaced. */
+    readonly stopped?: readonly string[];
+};
+export type Fault = {
+    /** @description Address of a node or a Cassandra host. That of a refused node has no port. */
+    readonly machine: string;
+    /** @description One of gone, unstable, slow, cut, store, clock, refused, balancer, disk and cassandra. Later releases may add some. */
+    readonly kind: string;
+    /** @description Completes a sentence whose subject is the machine. */
+    readonly detail: string;
 };
 export type UpgradeFinish = {
     readonly by?: string;
