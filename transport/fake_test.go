@@ -307,6 +307,8 @@ func (f *fakeSystem) ShareWatchers(func() int)   {}
 func (f *fakeSystem) OtherWatchers() int         { return 0 }
 func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
+func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
+
 func (f *fakeSystem) Duties() duty.Set { return duty.All &^ duty.Set(f.lostDuties.Load()) }
 
 // state returns counts that tell whether anything reached the board.

@@ -147,9 +147,9 @@ func TestProxyIsNoTroll(t *testing.T) {
 			return plan.Size.ActivePainters == len(users)*(y+1)
 		})
 		for command, want := range map[string]string{
-			"painters " + row:                 c.want,
-			remove + strings.Join(users, " "): c.want,
-			remove + users[0]:                 "",
+			"painters " + row:                                       c.want,
+			remove + strings.Join(users, " "):                       c.want,
+			remove + users[0]:                                       "",
 			remove + users[0] + " --close-network " + group.Network: c.want,
 		} {
 			got := owner.mustCtl(strings.Fields(command)...).stdout
