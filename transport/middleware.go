@@ -83,7 +83,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := s.checkDuty(r); err != nil {
-		s.refuse(w, r, err)
+		_, r.Pattern = s.publicMux.Handler(r) // the format of the answer depends on the route
+		s.refuseCaller(w, r, err)
 		return
 	}
 	s.dispatch(w, r)

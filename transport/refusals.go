@@ -21,7 +21,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	s.problems.Write(w, r, err)
 }
 
-// refuseCaller answers somebody who lacks the role of a route.
+// refuseCaller answers somebody who may not call a route.
 // A browser that opens a page of a private board goes to the index, where its user can sign in.
 func (s *Server) refuseCaller(w http.ResponseWriter, r *http.Request, err error) {
 	isRequested := func(candidate route.Route) bool { return candidate.Pattern() == r.Pattern }

@@ -283,10 +283,10 @@ func (s storeWithHealth) Health(context.Context) store.Health { return s.health 
 
 // Otherwise visitors of the past could fill the disk until the store refuses placements.
 func TestBoardsStopLongBeforeTheDiskIsFull(t *testing.T) {
-	for health, want := range map[store.Health]bool{
+	for health, want := range map[*store.Health]bool{
 		{}: true, {FreeBytes: boardsFreeMin}: true, {FreeBytes: boardsFreeMin - 1}: false, {LowSpace: true}: false,
 	} {
-		if got := New(storeWithHealth{mem.New(), health}, nil, t.TempDir(), 1).HasSpace(t.Context()); got != want {
+		if got := New(storeWithHealth{mem.New(), *health}, nil, t.TempDir(), 1).HasSpace(t.Context()); got != want {
 			t.Errorf("%+v: got %v", health, got)
 		}
 	}
