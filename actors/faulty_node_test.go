@@ -270,7 +270,9 @@ func TestOnlyRepeatedCrashesAreAFault(t *testing.T) {
 			all.wantHealthyAfter(2 * time.Second)
 		}
 		restart((*member).kill)
-		all.a.wantFaults("c unstable")
+		<-time.After(2 * time.Second)
+		all.wantOnlyCFaulty(board.FaultUnstable, duty.TakePlayers)
+		all.wantHealthyAfter(40 * time.Second)
 	})
 }
 

@@ -22,13 +22,13 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 type NodeStatus struct {
 	SettingsVersion uint64
 	WallMs          int64 // the sender's wall clock, in Unix milliseconds
-	Full            bool  // false: only SettingsVersion and Blocks are set
+	Full            bool  // false: only SettingsVersion, Blocks and Condition are set
 	Online          int
 	Sessions        int
 	Regions         int
 	BlocksLoaded    int
 	Users           int
-	Condition       int // a fitness.Condition. Nodes up to 0.5.0 send 0, and ignore it
+	Condition       int // a fitness.Condition: of the sender if Full, else of the receiver. Unused up to 0.5.0
 	Ready           bool
 	Shards          []ShardStatus     // the shards that the sender owns
 	Blocks          []feed.BlockCount // placement counts of blocks that the sender owns

@@ -42,6 +42,7 @@ const (
 	OtherBoard   // this node is alone, and a cluster with another board expects it as a member
 	Slow         // it is much slower than the others
 	Unstable     // it is Interrupted, and the others are not
+	Crashing     // its peers have seen it crash repeatedly
 	ClockJumped  // its clock has jumped ahead, and is not trusted yet
 	ClockLeads   // its clock is ahead of that of the only other node
 	ClockOff     // its clock is too far from the others for exact cooldowns
@@ -67,6 +68,7 @@ var lostDuties = []struct {
 		Unstable, duty.Own | duty.TakePlayers,
 		board.FaultUnstable, "keeps losing the other nodes: check its network",
 	},
+	{Crashing, duty.TakePlayers, board.FaultUnstable, "keeps crashing: read its log"},
 	{
 		CutOff, duty.All &^ duty.Write,
 		board.FaultCut, "does not reach the other nodes: check its --join, its secret and the network",

@@ -119,7 +119,8 @@ func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
 	canYield := 2*sound >= 1+len(others) || unplugged
 
 	symptoms := Lagging.If(slow || f.StoreLatencyMs >= laggingMs) | Interrupted.If(interrupted)
-	return symptoms | Slow.If(slow && canYield) | Unstable.If(interrupted && canYield)
+	faults := Slow.If(slow) | Unstable.If(interrupted) | Crashing.If(f.KeepsCrashing)
+	return symptoms | faults.If(canYield)
 }
 
 // isInterrupted reports whether the node has lost all its peers twice within FlappingMs.

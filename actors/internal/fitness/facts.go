@@ -25,6 +25,7 @@ type Facts struct {
 	Expected      int     // how many other members should be running
 	Missing       int     // how many of those have fallen silent without announcing it
 	PeersSilentMs int64   // since the newest status of any member
+	KeepsCrashing bool    // a peer says so; the process itself cannot know
 	OthersServe   bool    // gossip knows another node that may own
 	Isolated      bool    // gossip gets through to the others, but messages do not
 	ForeignNodes  int     // the size of a cluster with another board that tries to join this node

@@ -79,6 +79,12 @@ func (m *knownMember) recordCrash(atMs int64, earlier *knownMember) {
 
 func (m *knownMember) isAbsent(nowMs int64) bool { return !m.starting && nowMs-m.heardMs > peerStaleMs }
 
+// keepsCrashing reports whether the member has crashed lately, and soon after its previous crash.
+func (m *knownMember) keepsCrashing(nowMs int64) bool {
+	crashes := m.crashesMs
+	return len(crashes) == 2 && max(crashes[1]-crashes[0], nowMs-crashes[1]) < fitness.FlappingMs
+}
+
 // forgetReplaced forgets one absent member for each that has joined since, and those that left long ago.
 // In a container, a node gets a new address with each start.
 func (a knownMembers) forgetReplaced(nowMs int64) {
@@ -122,8 +128,8 @@ func (m *knownMember) fault(nowMs int64, address string) (board.Fault, bool) {
 	switch {
 	case m.leaving:
 		return board.Fault{}, false
-	case len(m.crashesMs) == 2 && nowMs-m.crashesMs[0] < fitness.FlappingMs:
-		return board.Fault{Machine: address, Kind: board.FaultUnstable, Detail: "keeps crashing: read its log"}, true
+	case m.keepsCrashing(nowMs):
+		return fitness.Crashing.Fault(address)
 	case m.isAbsent(nowMs) && !comesAndGoes:
 		detail := fmt.Sprintf("has not answered for %d s: it is dead, frozen or cut off", silentMs/1000)
 		return board.Fault{Machine: address, Kind: board.FaultGone, Detail: detail}, true

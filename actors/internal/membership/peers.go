@@ -30,7 +30,8 @@ const (
 type Peers struct {
 	node *node.State
 
-	ownWatchers atomic.Pointer[func() int]
+	ownWatchers     atomic.Pointer[func() int]
+	crashingUntilMs atomic.Int64 // how long a peer's word counts that this node keeps crashing, monotonic
 
 	mu       sync.Mutex // guards the fields below
 	statuses map[string]PeerStatus
@@ -90,6 +91,11 @@ func (p *Peers) recordView(alive func(address string) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.statuses, func(address string, _ PeerStatus) bool { return !alive(address) })
+	for _, m := range others {
+		if known := p.members[m.Address]; known != nil && known.incarnation != m.Incarnation {
+			delete(p.statuses, m.Address) // it has restarted, perhaps with another time
+		}
+	}
 	p.members.recordView(p.node.MonoMs(), others)
 }
 
@@ -117,6 +123,7 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 	p.members.forgetReplaced(monoMs)
 	missing, stopped := p.members.absent(monoMs)
 	f.Missing, f.Expected = len(missing), len(p.members)-len(stopped)
+	f.KeepsCrashing = monoMs < p.crashingUntilMs.Load()
 	if p.heardMs != 0 {
 		f.PeersSilentMs = monoMs - p.heardMs
 	}
@@ -142,6 +149,19 @@ func (p *Peers) faults() (faults []board.Fault) {
 		}
 	}
 	return faults
+}
+
+// crashing returns the addresses of the members that keep crashing.
+func (p *Peers) crashing() (addresses []string) {
+	members := p.node.Network.Peers()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range members {
+		if known := p.members[m.Address]; known != nil && known.keepsCrashing(p.node.MonoMs()) {
+			addresses = append(addresses, m.Address)
+		}
+	}
+	return addresses
 }
 
 // Stopped returns the addresses of the members that have shut down gracefully, and have not been replaced.

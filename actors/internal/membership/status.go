@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/fitness"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
@@ -46,6 +47,9 @@ func (m *Member) receiveStatus(from string, status envelope.NodeStatus) {
 		m.router.ToFeed(feed.BlocksCounted{Blocks: status.Blocks})
 	}
 	if !status.Full {
+		if fitness.Condition(status.Condition).HasAny(fitness.Crashing) {
+			m.peers.crashingUntilMs.Store(m.node.MonoMs() + peerStaleMs)
+		}
 		return
 	}
 	if m.peers.record(from, status) {
@@ -96,6 +100,9 @@ func (m *Member) SendStatus(counts []feed.BlockCount) {
 		if m.router.OwnsShard(i) {
 			status.Shards = append(status.Shards, m.node.Shards.Get(i))
 		}
+	}
+	for _, address := range m.peers.crashing() { // first, because a node that starts serves once it has the status
+		m.node.Network.Send(address, envelope.Encode(envelope.NodeStatus{Condition: int(fitness.Crashing)}))
 	}
 	m.router.PublishToPeers()
 	m.router.ToPeers(status)
