@@ -3,6 +3,7 @@
 package system_test
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
@@ -75,7 +76,10 @@ var shortCells = []string{"jobs node: cut from peers", "node: cut from store"}
 
 // quickCells returns the cells of the nodes and the edge. One Cassandra node is enough to show their faults.
 func quickCells() []scenario {
-	cells := []scenario{{name: "no fault", parallel: true, run: runWithoutFault}}
+	cells := []scenario{
+		{name: "no fault", parallel: true, run: runWithoutFault},
+		{name: "no store", parallel: true, run: runWithoutStore},
+	}
 	for _, f := range tableFaults {
 		for _, m := range []machine{ordinaryNode, jobsNode, edgeNode} {
 			if slices.Contains(f.notOn, m) {
@@ -140,6 +144,33 @@ func runWithoutFault(tr *trial) {
 	s.finish()
 	s.checkAlerts(scrapes, "") // as if the restarts had taken seven minutes
 	s.checkNoneFailed()
+}
+
+// runWithoutStore cuts all nodes off from Cassandra. None is better than another, so viewers must keep the board.
+func runWithoutStore(tr *trial) {
+	s := startQuickSite(tr, ordinaryNode)
+	s.startPlayers()
+	var drops []drop
+	for i := range clusterNodes {
+		drops = append(drops, drop{node: i, in: true, peer: s.storeAddresses()[0]})
+	}
+	endFault := s.fault("no node reaches Cassandra")
+	s.network.cut(drops...)
+	load.Sleep(s.t.Context(), ruleAppliesAfter)
+	for _, n := range s.cluster.nodes {
+		s.awaitStoreDown(n)
+		if status := n.fetch(http.MethodGet, "/readyz?for=balancer", "").status; status != http.StatusOK {
+			s.storm.violated("I10", "%s answers the balancer with %d", n.url, status)
+		}
+	}
+	s.balancer.board()
+	s.storm.checkStayedConnected()
+	s.checkNobodyBlamed()
+	s.network.cut()
+	endFault()
+	s.storm.awaitEveryone()
+	s.awaitHealthy()
+	s.finish()
 }
 
 func (s *site) checkNobodyBlamed() {

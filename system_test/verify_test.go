@@ -44,6 +44,9 @@ func (s *storm) finishOn(c *testCluster) *journals {
 	if len(nodes) == 0 {
 		s.t.Fatal("no node is running")
 	}
+	for _, n := range nodes {
+		n.awaitReady() // a node that has been out of touch refuses readers until it has caught up
+	}
 	s.node = nodes[0]
 	s.settle()
 	for _, n := range nodes {

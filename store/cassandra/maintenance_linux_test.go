@@ -114,12 +114,17 @@ func (b *maintainedBoard) whileWriting(name string, step func() error) {
 func (b *maintainedBoard) restore(snapshot, keyspace string) {
 	ctx, cfg := b.Context(), b.cfg
 	cfg.requestTimeout = schemaTimeout
-	session := rawSession(b, cfg)
+	connection, _, err := bootstrapSession(ctx, &cfg)
+	b.must(err)
+	defer connection.Close()
+	session := connection.Session
+	ctx, agreement := newSchemaAgreement(ctx, connection)
 	described, err := session.Query("DESCRIBE KEYSPACE placed").WithContext(ctx).Iter().SliceMap()
 	b.must(err)
 	rename := strings.NewReplacer("KEYSPACE placed", "KEYSPACE "+keyspace, "TABLE placed.", "TABLE "+keyspace+".")
 	for _, row := range described {
-		b.must(changeSchema(ctx, session, keyspace, []string{rename.Replace(row["create_statement"].(string))}))
+		b.must(session.Query(rename.Replace(row["create_statement"].(string))).WithContext(ctx).Exec())
+		b.must(agreement.await(ctx))
 	}
 	for _, n := range b.ring.Nodes {
 		for _, table := range tables {

@@ -130,7 +130,8 @@ func (o *Operator) Regions(ctx context.Context) []board.RegionReport {
 // Cluster returns the nodes of the board as this one sees them.
 func (o *Operator) Cluster(context.Context) board.ClusterReport {
 	report := board.ClusterReport{
-		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(), Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(),
+		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(),
+		Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(),
 	}
 	peers := []node.Peer{{Address: o.node.Self.Address, Incarnation: o.node.Self.Incarnation, Version: o.node.Version, Serving: !o.node.Draining.Load()}}
 	if o.node.Network != nil {
