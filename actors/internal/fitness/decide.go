@@ -26,6 +26,9 @@ const (
 	// FlappingMs is the period within which a second interruption, or a second crash, makes a node unstable.
 	FlappingMs = 30_000
 
+	// settledSplitMs is how long the sides of a split may need to learn their true sizes.
+	settledSplitMs = 10_000
+
 	// Some findings outlast their cause.
 	tilesCatchUpMs   = 3000   // the feed fetches what it lacks after the peers' next status
 	recordsCatchUpMs = 7000   // a service's read may first have to time out
@@ -40,6 +43,8 @@ type Decider struct {
 
 	behindOthers                           timer // runs while only other nodes have the store
 	recordsStale, tilesStale, cutOff, slow hold
+	outnumbered                            timer
+	keepsYielding                          bool
 	inInterruption                         bool
 	interruptedOnce, interruptedTwice      hold
 }
@@ -89,17 +94,20 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 func (d *Decider) judgeGroup(f *Facts) Condition {
 	own := f.Group()
 	isOwn := func(address string) bool { return slices.Contains(own, address) }
-	outnumbered, lostTie := false, false
+	outnumbered, tied, lostTie := false, false, false
 	for _, other := range f.Outsiders {
 		if !other.Condition.Duties().Has(duty.Own) || slices.ContainsFunc(other.Group, isOwn) {
 			continue
 		}
 		tie := len(other.Group) == len(own)
-		keepsYielding := tie && d.last.HasAny(CutOff) // the other side may just be restarting a node
-		outnumbered = outnumbered || len(other.Group) > len(own) || keepsYielding
+		tied = tied || tie
+		outnumbered = outnumbered || len(other.Group) > len(own)
 		lostTie = lostTie || tie && other.Group[0] < own[0]
 	}
-	cutOff := d.cutOff.update(f.NowMs, outnumbered || f.Isolated, tilesCatchUpMs)
+	// After a while, the smaller side also yields in a tie, because the other side may just be restarting a node.
+	settled := d.outnumbered.update(f.NowMs, outnumbered) >= settledSplitMs
+	d.keepsYielding = settled || d.keepsYielding && (tied || outnumbered)
+	cutOff := d.cutOff.update(f.NowMs, outnumbered || d.keepsYielding || f.Isolated, tilesCatchUpMs)
 	return CutOff.If(cutOff) | LostTieBreak.If(lostTie) | OtherBoard.If(len(own) == 1 && f.ForeignNodes > 1)
 }
 

@@ -76,13 +76,18 @@ func TestThawedNodeCatchesUpFirst(t *testing.T) {
 
 // A stray node must not take the players from a cluster of two while that restarts one node.
 func TestStrayNodeKeepsYielding(t *testing.T) {
-	var d Decider
-	f := Facts{Address: "a", ClockTrusted: true, Outsiders: []Other{{Group: []string{"b", "c"}}}}
-	for ; f.NowMs < 20_000; f.NowMs += 1000 {
-		if !d.Decide(&f).HasAny(CutOff) {
-			t.Fatalf("it serves after %d ms", f.NowMs)
+	for outnumberedMs, want := range map[int64]bool{settledSplitMs: true, 2000: false} {
+		var d Decider
+		f := Facts{Address: "a", ClockTrusted: true, Outsiders: []Other{{Group: []string{"b", "c"}}}}
+		for ; f.NowMs < 30_000; f.NowMs += 1000 {
+			d.Decide(&f)
+			if f.NowMs == outnumberedMs {
+				f.Outsiders[0].Group = []string{"b"}
+			}
 		}
-		f.Outsiders[0].Group = []string{"b"}
+		if got := d.Decide(&f).HasAny(CutOff); got != want {
+			t.Errorf("outnumbered for %d ms, then tied: it yields: %v, want %v", outnumberedMs, got, want)
+		}
 	}
 }
 
