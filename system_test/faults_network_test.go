@@ -15,8 +15,10 @@ import (
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
-// networkScenarios cut several machines, single links or single ports. The fault table cuts one machine off.
+// networkScenarios cut several machines, single links or single ports, which the fault table does not.
+// The first one is a cell of that table without its time limits, for every change.
 var networkScenarios = []scenario{
+	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority) }},
 	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(allIsolated, oneLinkCut) }},
 	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut, allMessagesCut) }},
 }
@@ -40,6 +42,11 @@ type partition struct {
 
 // Partitions that isolate a node isolate the third.
 var (
+	minority = partition{
+		what:    "the third node is cut off from both others",
+		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts) },
+		members: [...]int{2, 2, 0}, available: []int{0, 1},
+	}
 	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {

@@ -17,7 +17,7 @@ import (
 // newcomerColour is what newcomers paint, in a row that the regular players leave alone.
 const (
 	newcomerColour board.Colour = 7
-	newcomerRow                 = 220
+	newcomerRow    int          = 220
 )
 
 // startPlayers starts the regular players. They come through the balancer, stay, and place whenever they may.

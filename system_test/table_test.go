@@ -13,6 +13,7 @@ import (
 
 // The fault table crosses every kind of machine with every fault. Each cell is a scenario that runs on a site of its
 // own (table_site_test.go), injects its fault (table_faults_test.go), and has the same judge (table_judge_test.go).
+// The judge applies time limits, so only `make system-test` runs the table.
 
 // machine is a column of the table.
 type machine string
@@ -71,9 +72,6 @@ var tableFaults = []fault{
 	{"new address", (*site).replaceMachine, nil, nil},
 }
 
-// shortCells also run in `make test-processes`.
-var shortCells = []string{"jobs node: cut from peers", "node: cut from store"}
-
 // quickCells returns the cells of the nodes and the edge. One Cassandra node is enough to show their faults.
 func quickCells() []scenario {
 	cells := []scenario{
@@ -87,7 +85,7 @@ func quickCells() []scenario {
 			}
 			name := string(m) + ": " + f.name
 			run := func(tr *trial) { runCell(startQuickSite(tr, m), f) }
-			cells = append(cells, scenario{name: name, short: slices.Contains(shortCells, name), parallel: true, run: run})
+			cells = append(cells, scenario{name: name, parallel: true, run: run})
 		}
 	}
 	return cells
