@@ -84,9 +84,6 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 		}
 	}
 	if h.node.Role == node.RoleEdge {
-		if condition.HasAny(fitness.ClockOff) {
-			report(reasonClockOff, "clock: several seconds from the clock of this edge's owner")
-		}
 		return // it stays ready without its owner; otherwise a load balancer would empty all edges at once
 	}
 	if health.Err != nil {
