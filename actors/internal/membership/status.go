@@ -55,6 +55,9 @@ func (m *Member) receiveStatus(from string, status envelope.NodeStatus) {
 	if m.peers.record(from, status) {
 		node.Offer(m.statusDue, struct{}{}) // a new node waits for our clock before it serves
 	}
+	if m.node.Role == node.RoleEdge && m.health.current().condition.HasAny(fitness.ClockFarOff) {
+		m.health.decide() // this status may confirm the edge's clock, and the edge then serves again at once
+	}
 	for _, shard := range status.Shards {
 		// If this node owns the shard, the status is older than this node's view.
 		m.node.Shards.SetUnless(shard, m.router.OwnsShard)
