@@ -13,8 +13,8 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// startPatience is how long a new session waits for one host while others may work.
-const startPatience = time.Second
+// shortTimeout is how long a new session waits for one host while others may work.
+const shortTimeout = time.Second
 
 // connection is a session of the driver, with what it has learnt about the hosts.
 type connection struct {
@@ -88,7 +88,7 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*co
 	}
 }
 
-// openSession first gives each contact point only startPatience, because the driver tries them one after the other. If
+// openSession first gives each contact point only shortTimeout, because the driver tries them one after the other. If
 // that was too short, it tries again with the whole timeout.
 func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
 	c := &connection{cfg: cfg, addresses: newAddressBook()}
@@ -96,10 +96,10 @@ func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) 
 	if err != nil {
 		return nil, err
 	}
-	d.hurried.Store(cfg.Timeout > startPatience)
+	d.useShortTimeout.Store(cfg.Timeout > shortTimeout)
 	err = c.open(d, keyspace, dataCentre)
-	d.hurried.Store(false)
-	if err != nil && d.gaveUp.Load() && ctx.Err() == nil {
+	d.useShortTimeout.Store(false)
+	if err != nil && d.timedOut.Load() && ctx.Err() == nil {
 		err = c.open(d, keyspace, dataCentre)
 	}
 	if err != nil {

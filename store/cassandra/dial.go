@@ -22,8 +22,8 @@ type dialer struct {
 	contacts  []string    // Config.Hosts, with ports
 	addresses *addressBook
 
-	hurried atomic.Bool // contact points get only startPatience
-	gaveUp  atomic.Bool // a contact point needed more than that
+	useShortTimeout atomic.Bool // contact points get only shortTimeout
+	timedOut        atomic.Bool // a contact point needed more than that
 
 	mu    sync.Mutex        // guards what follows
 	names map[string]string // by host:port: the name for which its certificate was last verified
@@ -40,10 +40,10 @@ func newDialer(cfg *Config, addresses *addressBook) (d *dialer, err error) {
 
 // DialHost implements gocql.HostDialer.
 func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.DialedHost, error) {
-	hurried := d.hurried.Load() && isContactPoint(host)
+	useShortTimeout := d.useShortTimeout.Load() && isContactPoint(host)
 	deadline := time.Now().Add(d.timeout)
-	if hurried {
-		deadline = time.Now().Add(startPatience)
+	if useShortTimeout {
+		deadline = time.Now().Add(shortTimeout)
 	}
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -51,7 +51,7 @@ func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.Dia
 	if err != nil {
 		return nil, err
 	}
-	if hurried {
+	if useShortTimeout {
 		// The kernel of a frozen host still accepts connections, so the login needs a limit too. If we closed the
 		// connection, the driver's own Close would fail, and it would reconnect in the middle of its start.
 		d.mu.Lock()
@@ -64,7 +64,7 @@ func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.Dia
 // ObserveConnect implements gocql.ConnectObserver. The driver calls it when it has logged in, or failed to.
 func (d *dialer) ObserveConnect(attempt gocql.ObservedConnect) {
 	d.addresses.record(attempt.Host, attempt.Err)
-	if !d.hurried.Load() || !isContactPoint(attempt.Host) {
+	if !d.useShortTimeout.Load() || !isContactPoint(attempt.Host) {
 		return
 	}
 	d.mu.Lock()
@@ -72,8 +72,8 @@ func (d *dialer) ObserveConnect(attempt gocql.ObservedConnect) {
 	if d.abort != nil {
 		d.abort.Stop()
 	}
-	if time.Since(attempt.Start) >= startPatience {
-		d.gaveUp.Store(true)
+	if time.Since(attempt.Start) >= shortTimeout {
+		d.timedOut.Store(true)
 	}
 }
 

@@ -81,9 +81,9 @@ func (l *hostList) HostUp(host *gocql.HostInfo) {
 }
 
 // Ready implements gocql.ReadyPolicy. A new session asks whenever a host has connected or failed to. The other hosts
-// then get startPatience, and not the whole timeout.
+// then get shortTimeout, and not the whole timeout.
 func (l *hostList) Ready() bool {
-	deadline := time.Now().Add(startPatience)
+	deadline := time.Now().Add(shortTimeout)
 	for {
 		connected, connecting := l.progress()
 		if connecting == 0 || time.Now().After(deadline) {

@@ -151,7 +151,7 @@ func testSlowContactPoint(t *testing.T, ring *fakeRing) {
 	distant := testproxy.New(t, cfg.Hosts[0])
 	cfg.Hosts = []string{distant.Addr()}
 	distant.Hold(testproxy.ToClient)
-	release := time.AfterFunc(startPatience*3/2, func() { distant.Release(testproxy.ToClient) })
+	release := time.AfterFunc(shortTimeout*3/2, func() { distant.Release(testproxy.ToClient) })
 	defer release.Stop()
 	rawSession(t, cfg)
 }
