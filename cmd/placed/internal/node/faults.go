@@ -3,9 +3,8 @@ package node
 import (
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/pebble"
 )
 
 // freeBytesMin is the free space below which a node without an embedded store reports its disk.
@@ -18,8 +17,8 @@ func (n *Node) localFaults() []board.Fault {
 	if n.config.Store != storeCassandra && !n.config.isEdge() {
 		return faults
 	}
-	usage, err := vfs.Default.GetDiskUsage(n.config.DataDir)
-	if err == nil && usage.AvailBytes < freeBytesMin {
+	free, err := pebble.Free(n.config.DataDir)
+	if err == nil && free < freeBytesMin {
 		detail := fmt.Sprintf("has a full disk: free some space for %s", n.config.DataDir)
 		faults = append(faults, board.Fault{Machine: n.owner.Address, Kind: board.FaultDisk, Detail: detail})
 	}
