@@ -52,20 +52,20 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.core.Watch()
 	case feedPoll:
 		loading := a.node.Loading.Count() > 0 // before the tick, whose images are no changes if they complete the board
-		if a.fanout.Poll(a.monoMs(), m.afterMs) {
+		if a.fanout.Poll(a.node.MonoMs(), m.afterMs) {
 			a.tick(wallMs)
 		}
 		a.cutSeconds(wallMs, loading)
 		a.grantPermits()
 	case writePermitWanted:
-		a.fanout.Ask(a.monoMs(), m.subscriber)
+		a.fanout.Ask(a.node.MonoMs(), m.subscriber)
 		a.grantPermits()
 	case writePermitReturned:
-		a.fanout.Done(a.monoMs(), m.subscriber, a.node.Online.Sessions())
+		a.fanout.Done(a.node.MonoMs(), m.subscriber, a.node.Online.Sessions())
 		a.grantPermits()
 	case feed.PlacementsPublished:
 		a.rates.add(a.second(), m.Block, len(m.Tiles))
-		a.fanout.Placed(a.monoMs())
+		a.fanout.Placed(a.node.MonoMs())
 		a.execute(a.core.Receive(wallMs, m))
 	case router.GetRates:
 		m.Reply(router.BlockRates{Counts: a.core.Counts(), PerSecond: a.rates.perSecond(a.second())})
@@ -77,13 +77,8 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	}
 }
 
-func (a *feedActor) monoMs() int64 {
-	_, mono := a.node.Clock.Read()
-	return mono
-}
-
 // second returns the monotonic time in seconds.
-func (a *feedActor) second() int64 { return a.monoMs() / 1000 }
+func (a *feedActor) second() int64 { return a.node.MonoMs() / 1000 }
 
 func (a *feedActor) tick(wallMs int64) {
 	effects := a.core.Receive(wallMs, feed.Tick{})
@@ -108,7 +103,7 @@ func (a *feedActor) cutSeconds(wallMs int64, restart bool) {
 }
 
 func (a *feedActor) grantPermits() {
-	for _, subscriber := range a.fanout.Grant(a.monoMs()) {
+	for _, subscriber := range a.fanout.Grant(a.node.MonoMs()) {
 		a.router.ToSubscriber(subscriber, feed.WritePermitGranted{})
 	}
 }

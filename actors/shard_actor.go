@@ -116,7 +116,7 @@ func (a *shardActor) viewChanged(ctx actor.Context, wallMs int64, m user.ViewCha
 // reportDelays passes the core's measurements on to the node, where operators read them.
 func (a *shardActor) reportDelays() {
 	if delays := a.core.TakeDelays(); delays != nil {
-		_, monoMs := a.node.Clock.Read()
+		monoMs := a.node.MonoMs()
 		a.node.Delays.Add(monoMs, delays)
 	}
 }

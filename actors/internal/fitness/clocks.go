@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// farOffMs is the error from which a clock must not put times into the store.
+	// farOffMs is the largest clock error with which a node may still store changes.
 	farOffMs = 5000
 	// secondOpinionMs is how long a node that starts alone waits for a peer, if the store's clock contradicts its own.
 	// Then it trusts its own, because the store's may be the wrong one.

@@ -8,7 +8,7 @@ import (
 
 // A node finds these faults within about 7 s. That leaves the balancer and the pages time to react within the 15 s of I10.
 const (
-	// storeSilentMs is how long the store may not answer. The node calls it every second.
+	// storeSilentMs is how long the store can be silent before it counts as unreachable. The node calls it every second.
 	storeSilentMs = 2500
 	// StoreGraceMs is how long the store must fail here, while it works for a peer, before this node steps back.
 	// Nodes notice an outage of the whole store at different moments. Those up to 0.5.0 need olderReleaseGraceMs.
@@ -17,7 +17,7 @@ const (
 	// outOfTouchMs is how long a node may know nothing of the board, and still show it.
 	outOfTouchMs = storeSilentMs + StoreGraceMs
 
-	// A node is Lagging from laggingMs of latency on. From slowMs on, it yields to nodes that are not Lagging.
+	// A node with a latency of laggingMs is Lagging. With slowMs, it yields to nodes that are not Lagging.
 	laggingMs = 200
 	slowMs    = 500
 
@@ -112,19 +112,19 @@ func (d *Decider) judgeGroup(f *Facts) Condition {
 }
 
 // judgePace finds a node that is slow or keeps dropping out. Such a node is better than none, so it steps back only
-// while at least half of the nodes are sound. Overload therefore cannot take out one node after the other.
+// while at least half of the nodes are healthy. Overload therefore cannot take out one node after the other.
 func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
 	slow := d.slow.update(f.NowMs, f.StoreLatencyMs >= slowMs, slowHoldMs)
 	interrupted := d.isInterrupted(f)
 
-	others, sound := slices.Concat(f.Peers, f.Outsiders), 0
+	others, healthy := slices.Concat(f.Peers, f.Outsiders), 0
 	for _, other := range others {
 		if !other.Condition.HasAny(NoStore|Lagging|Interrupted) && other.Condition.Duties().Has(duty.TakePlayers) {
-			sound++
+			healthy++
 		}
 	}
 	unplugged := len(others) == 0 && f.Expected > 1 && noStore
-	canYield := 2*sound >= 1+len(others) || unplugged
+	canYield := 2*healthy >= 1+len(others) || unplugged
 
 	symptoms := Lagging.If(slow || f.StoreLatencyMs >= laggingMs) | Interrupted.If(interrupted)
 	faults := Slow.If(slow) | Unstable.If(interrupted) | Crashing.If(f.KeepsCrashing)

@@ -27,10 +27,11 @@ type decision struct {
 
 // Duties returns what this node may do now.
 func (h *Health) Duties() duty.Set {
-	if h.node.MonoMs()-h.current().facts.NowMs > decisionValidMs {
-		return h.decide().duties
+	d := h.current()
+	if h.node.MonoMs()-d.facts.NowMs > decisionValidMs {
+		d = h.decide()
 	}
-	return h.current().duties
+	return d.duties
 }
 
 // MayPlan reports whether this node may carry out the plans that are due at the time that the caller has just read.
@@ -117,10 +118,12 @@ func (h *Health) announce() {
 	h.servingMu.Lock()
 	defer h.servingMu.Unlock()
 	d := h.current()
-	if h.node.Network == nil || d.facts.Stage&(fitness.Joining|fitness.Draining) == fitness.Joining {
+	draining := d.condition.HasAny(fitness.Draining)
+	stillJoining := d.condition.HasAny(fitness.Joining) && !draining
+	if h.node.Network == nil || stillJoining {
 		return
 	}
-	now := announcement{made: true, owns: d.duties.Has(duty.Own), draining: d.condition.HasAny(fitness.Draining)}
+	now := announcement{made: true, owns: d.duties.Has(duty.Own), draining: draining}
 	if now != h.announced {
 		h.announced = now
 		h.node.Network.Serve(now.owns)

@@ -31,7 +31,7 @@ type Peers struct {
 	node *node.State
 
 	ownWatchers     atomic.Pointer[func() int]
-	crashingUntilMs atomic.Int64 // how long a peer's word counts that this node keeps crashing, monotonic
+	crashingUntilMs atomic.Int64 // a peer has reported that this node keeps crashing; the report expires then
 
 	mu       sync.Mutex // guards the fields below
 	statuses map[string]PeerStatus
@@ -73,7 +73,7 @@ func (p *PeerStatus) SkewMs(wallMs, monoMs int64) int64 {
 
 // record stores the status of a node, and reports whether that node is new.
 func (p *Peers) record(from string, m envelope.NodeStatus) (isNew bool) {
-	_, mono := p.node.Clock.Read()
+	mono := p.node.MonoMs()
 	m.Blocks = nil
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -182,7 +182,7 @@ func (p *Peers) heardWithin(address string, ms int64) bool {
 
 // Each calls visit with each status that is recent enough.
 func (p *Peers) Each(visit func(address string, status *PeerStatus)) {
-	_, mono := p.node.Clock.Read()
+	mono := p.node.MonoMs()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for address, status := range p.statuses {

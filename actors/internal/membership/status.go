@@ -90,7 +90,7 @@ func (m *Member) gatherAndSendStatus() {
 }
 
 // SendStatus sends every other node this node's status, after all placements that it has committed. counts are those of this node's feed.
-// The status has a new decision. Gossip then announces whether this node may own shards and regions.
+// It first decides the node's duties again. Afterwards, it gossips whether this node may own shards and regions.
 func (m *Member) SendStatus(counts []feed.BlockCount) {
 	condition := m.health.decide().condition
 	wall, _ := m.node.Clock.Now()

@@ -21,7 +21,7 @@ func (p *Peers) ownShare() int {
 }
 
 func (p *Peers) recordWatchers(from string, count int) {
-	_, mono := p.node.Clock.Read()
+	mono := p.node.MonoMs()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.watchers[from] = watcherShare{count, mono}
@@ -29,7 +29,7 @@ func (p *Peers) recordWatchers(from string, count int) {
 
 // OtherWatchers returns the sum of the other nodes' shares. A node without watchers sends nothing, so its share expires.
 func (p *Peers) OtherWatchers() (sum int) {
-	_, mono := p.node.Clock.Read()
+	mono := p.node.MonoMs()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.watchers, func(_ string, share watcherShare) bool { return mono-share.atMs > peerStaleMs })

@@ -57,7 +57,7 @@ func (r *Reader) OtherWatchers() int { return r.peers.OtherWatchers() }
 
 // BlockDelays returns how the blocks have kept up with this node's shards lately. The caller may change the result.
 func (r *Reader) BlockDelays() user.BlockDelays {
-	_, monoMs := r.node.Clock.Read()
+	monoMs := r.node.MonoMs()
 	return r.node.Delays.Sum(monoMs)
 }
 
