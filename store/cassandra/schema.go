@@ -110,6 +110,24 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	return nil
 }
 
+// DropKeyspace deletes the keyspace with its board, if it exists.
+func DropKeyspace(ctx context.Context, cfg Config) error {
+	if err := cfg.Validate(); err != nil {
+		return err
+	}
+	cfg.requestTimeout = schemaTimeout
+	session, _, err := bootstrapSession(ctx, &cfg)
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	err = session.Query("DROP KEYSPACE IF EXISTS " + cfg.Keyspace).WithContext(ctx).Exec()
+	if err != nil {
+		return fmt.Errorf("cassandra: drop keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
+	}
+	return nil
+}
+
 // missing returns the statements that create or complete the table. found has the types of its existing columns.
 func (t *table) missing(keyspace string, found map[string]string) []string {
 	if found == nil {
