@@ -4,47 +4,91 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"os"
 	"os/signal"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
-	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/cmd/placed/internal/ctl"
-	"github.com/placed-board/placed/cmd/placed/internal/demo"
+	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
+	"github.com/placed-board/placed/cmd/placed/internal/democluster"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/lan"
-	"github.com/placed-board/placed/transport"
-	"github.com/placed-board/placed/transport/auth"
 )
 
-// demoCommand is placed demo: an ordinary node in a temporary folder, and simulated players.
-// Its flags ignore the environment.
-// If it read PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
+// demoCommand is placed demo: one or more ordinary nodes in a temporary folder, and simulated players.
 type demoCommand struct {
-	Listen      string        `default:"localhost:8080" env:"-" help:"Address for players; :8080 admits other machines."`
-	AdminListen string        `default:"localhost:0" env:"-" help:"Address for operators; port 0 is any free port."`
-	TrollAfter  time.Duration `default:"1m" env:"-" help:"Time until the troll arrives."`
+	Listen      string        `default:"localhost:8080" help:"Address for players; :8080 admits other machines."`
+	AdminListen string        `default:"localhost:0" help:"Address for operators; port 0 is any free port."`
+	TrollAfter  time.Duration `default:"1m" help:"Time until the troll arrives."`
+
+	Nodes *int   `placeholder:"3" group:"A cluster:" help:"Run a cluster of 1 to 9 nodes on a large board, without the troll."`
+	Store string `default:"temporary" enum:"temporary,cassandra" group:"A cluster:" help:"The store that the nodes share: ${enum}. Any flag below chooses cassandra."`
+
+	cassandraflags.Flags `embed:"" group:"A cluster on Cassandra, in a temporary keyspace whose name begins with --cassandra-keyspace:"`
+
+	Child bool `hidden:"" help:"Run as a node of the demo that has started this process."`
 
 	dir     string   // the temporary folder
 	ignored []string // the names of the PLACED_ variables that were set
 }
 
+// demoNodesDefault is the number of nodes if other flags than --nodes ask for a cluster.
+const demoNodesDefault = 3
+
+// detachDemoFromVariables makes the demo's flags ignore the environment.
+// If it read PLACED_LISTEN, the demo would take the address of a real board, and receive that board's players.
+func detachDemoFromVariables(parser *kong.Kong) error {
+	commands := parser.Model.Children
+	i := slices.IndexFunc(commands, func(command *kong.Node) bool { return command.Name == "demo" })
+	for _, flag := range commands[i].Flags {
+		flag.Envs, flag.Tag.Envs = nil, nil
+	}
+	return nil
+}
+
+// AfterApply is kong's hook after parsing. It decides whether the demo is a cluster, and on which store.
+func (c *demoCommand) AfterApply(parsed *kong.Context) error {
+	given := givenFlags(parsed)
+	for name, isGiven := range given {
+		if !isGiven || !strings.HasPrefix(name, "cassandra-") && name != "create-schema" {
+			continue
+		}
+		if given["store"] && c.Store != "cassandra" {
+			return fmt.Errorf("--%s does not go with --store %s: leave out one of them", name, c.Store)
+		}
+		c.Store = "cassandra"
+	}
+	if c.Nodes == nil && (given["store"] || c.Store == "cassandra") {
+		c.Nodes = new(demoNodesDefault)
+	}
+	switch {
+	case c.Nodes == nil:
+	case *c.Nodes < 1 || *c.Nodes > democluster.NodesMax:
+		return fmt.Errorf("--nodes %d is not possible: use 1 to %d", *c.Nodes, democluster.NodesMax)
+	case given["troll-after"]:
+		return errors.New("the demo of a cluster has no troll: leave out --troll-after")
+	}
+	return nil
+}
+
 // Run serves the demo until the process is told to stop or its terminal closes. Then it removes the board.
 func (c *demoCommand) Run(ctx context.Context, s *terminal.Streams) (err error) {
+	if c.Child {
+		return runDemoChild(ctx, s)
+	}
 	if c.AdminListen == "" {
 		return terminal.Usagef("the demo needs the operators' listener: give --admin-listen an address")
 	}
 	if c.TrollAfter < 0 {
 		return terminal.Usagef("--troll-after must not be negative: write it like 30s")
 	}
-	if c.ignored, err = unsetVariables(); err != nil {
+	if c.ignored, err = c.unsetVariables(); err != nil {
 		return err
 	}
 	if len(c.ignored) > 0 {
@@ -57,33 +101,22 @@ func (c *demoCommand) Run(ctx context.Context, s *terminal.Streams) (err error) 
 		return fmt.Errorf("create a temporary folder: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(c.dir)) }()
-
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var players sync.WaitGroup
-	var playersErr error
-	var once sync.Once // the node listens again after a reset
-	err = c.serve(ctx, s, func(server *transport.Server) {
-		once.Do(func() {
-			players.Go(func() {
-				if err := c.play(ctx, s, server); err != nil && ctx.Err() == nil {
-					playersErr = fmt.Errorf("the simulated players: %w", err)
-					cancel()
-				}
-			})
-		})
-	})
-	cancel()
-	players.Wait()
-	return errors.Join(err, playersErr)
+	if c.Nodes != nil {
+		return c.runCluster(ctx, s)
+	}
+	return c.runSingle(ctx, s)
 }
 
 // unsetVariables removes all PLACED_ variables from this process, and returns their names.
 // They may describe a real board, and the node would read them for its flags and secrets.
 // That covers systemd's credentials, which run has turned into such variables.
-func unsetVariables() (names []string, err error) {
+// Only the password of --cassandra-user stays.
+func (c *demoCommand) unsetVariables() (names []string, err error) {
 	for _, variable := range os.Environ() {
 		name, _, _ := strings.Cut(variable, "=")
+		if name == cassandraflags.PasswordVariable && c.CassandraUser != "" {
+			continue
+		}
 		if strings.HasPrefix(strings.ToUpper(name), "PLACED_") { // Windows ignores the case
 			names = append(names, name)
 			err = errors.Join(err, os.Unsetenv(name))
@@ -108,57 +141,17 @@ func surviveClosedTerminal(ctx context.Context) (_ context.Context, stop func())
 	}
 }
 
-// serve runs placed serve in this process until ctx ends. It shows only the node's warnings and errors.
-func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, onListening func(*transport.Server)) error {
-	// The simulated players pose as a proxy. They connect from loopback, or from the listener's own address.
-	proxies := "127.0.0.1,::1"
-	if own, err := net.ResolveTCPAddr("tcp", c.Listen); err == nil && own.IP != nil && !own.IP.IsUnspecified() {
-		proxies += "," + own.IP.String()
-	}
-	quiet := &terminal.Streams{Out: io.Discard, Err: s.Err}
-	parser, err := newParser(ctx, quiet)
+// parseServe returns the flags of placed serve with these arguments.
+func parseServe(ctx context.Context, s *terminal.Streams, args ...string) (*serveCommand, error) {
+	parser, err := newParser(ctx, s)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	command, err := parser.Parse([]string{
-		"serve", "--data-dir=" + c.dir, "--listen=" + c.Listen, "--admin-listen=" + c.AdminListen,
-		fmt.Sprint("--width=", demo.Width), fmt.Sprint("--height=", demo.Height), "--cooldown=0s",
-		"--trusted-proxies=" + proxies, "--log-level=error", "--backup-to=" + noBackup,
-	})
+	command, err := parser.Parse(append([]string{"serve"}, args...))
 	if err != nil {
-		return terminal.UsageError(err)
+		return nil, terminal.UsageError(err)
 	}
-	flags := command.Selected().Target.Addr().Interface().(*serveCommand)
-	return flags.serve(ctx, quiet, onListening)
-}
-
-// play starts the simulated players, prints the links, and lets the players paint until ctx ends.
-func (c *demoCommand) play(ctx context.Context, s *terminal.Streams, server *transport.Server) error {
-	admin, err := ctl.NewAdmin(localURL(server.AdminAddr()), c.dir, "demo", ctl.AdminTrust{})
-	if err != nil {
-		return err
-	}
-	hostPage, playerPage := localURL(server.Addr()), playerURL(server.Addr())
-	simulation, err := demo.Start(ctx, hostPage, admin)
-	if err != nil {
-		return err
-	}
-	host, err := admin.SetRole(ctx, board.RoleRequest{Name: "Demo Host", Role: board.RoleHost})
-	if err != nil {
-		return err
-	}
-	_, code, _ := strings.Cut(host.Link, auth.LinkMark)
-
-	fmt.Fprintf(s.Out, "The demo is ready. Simulated players are painting, and a troll arrives in %.0f seconds.\n",
-		c.TrollAfter.Seconds())
-	fmt.Fprintf(s.Out, "  player  %s\n", playerPage)
-	fmt.Fprintf(s.Out, "  host    %s/%s%s\n", hostPage, auth.LinkMark, code)
-	if hostPage == playerPage {
-		fmt.Fprintln(s.Out, "          Open it in a private window, or the player becomes the host too.")
-	}
-	fmt.Fprintf(s.Out, "  check   %s\n", c.verifyCommandLine(admin.URL))
-	fmt.Fprintln(s.Out, "Ctrl-C stops the demo and deletes its board.")
-	return simulation.Run(ctx, c.TrollAfter, func(news string) { fmt.Fprintln(s.Out, news) })
+	return command.Selected().Target.Addr().Interface().(*serveCommand), nil
 }
 
 // loopback4 is the address of localhost.
@@ -186,9 +179,9 @@ func playerURL(listener net.Addr) string {
 	return fmt.Sprint("http://localhost:", own.Port())
 }
 
-// verifyCommandLine returns a command that checks the demo's board from the user's shell,
+// ctlCommandLine returns a command of placed ctl that reaches the demo's board from the user's shell,
 // where the ignored variables are still set.
-func (c *demoCommand) verifyCommandLine(adminURL string) string {
+func (c *demoCommand) ctlCommandLine(adminURL, command string) string {
 	program := terminal.ShellQuote(os.Args[0])
 	if strings.Contains(os.Args[0], "go-build") { // where go run puts programs
 		program = "go run ./cmd/placed"
@@ -196,6 +189,6 @@ func (c *demoCommand) verifyCommandLine(adminURL string) string {
 	if slices.Contains(c.ignored, "PLACED_ADMIN_TOKEN") { // it would override the token in the folder
 		program = "PLACED_ADMIN_TOKEN= " + program
 	}
-	return fmt.Sprintf("%s ctl --admin %s --data-dir %s verify",
-		program, terminal.ShellQuote(adminURL), terminal.ShellQuote(c.dir))
+	return fmt.Sprintf("%s ctl --admin %s --data-dir %s %s",
+		program, terminal.ShellQuote(adminURL), terminal.ShellQuote(c.dir), command)
 }

@@ -203,7 +203,7 @@ func TestDemoIgnoresVariables(t *testing.T) {
 	variables := map[string]string{
 		"PLACED_DATA_DIR": realBoard, "PLACED_BACKUP_DIR": realBoard, "PLACED_ADMIN_LISTEN": "no address",
 		"PLACED_STORE": "mem", "PLACED_AUTH": "invite", "PLACED_WIDTH": "wide",
-		"PLACED_ADMIN_TOKEN": token, "PLACED_WEBHOOKS": "no list",
+		"PLACED_ADMIN_TOKEN": token, "PLACED_WEBHOOKS": "no list", "PLACED_CASSANDRA_SLOTS": "many",
 	}
 	for name, value := range variables {
 		t.Setenv(name, value)

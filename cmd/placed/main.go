@@ -1,7 +1,7 @@
 // Command placed serves a collaborative pixel board, and is the operators' tool for a running one.
 //
 //	placed [serve]        serve a board: alone on an embedded store, or on Cassandra
-//	placed demo           serve a temporary board with simulated players
+//	placed demo           serve a temporary board with simulated players, on one node or a cluster
 //	placed ctl ...        operate a running board: settings, bans, rollbacks, status
 //	placed import         create a board from placement histories in CSV files
 //	placed export         write a board's history, pictures of it, or a film
@@ -21,7 +21,7 @@
 //
 //	node      starts and stops a node, from the config that the flags become
 //	ctl       placed ctl
-//	demo      the simulated players of placed demo
+//	demo      the simulated players of placed demo; democluster runs the nodes of its cluster
 //	transfer  placed import, export, backup and restore
 //	datadir   the embedded store and the secrets in the data directory
 //	cmdline   the short help, lenient flag values, suggestions for mistyped commands, and shell completion
@@ -99,6 +99,7 @@ func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
 		kong.Description("A shared pixel board. For a party, run: placed --listen :8080 --cooldown 30s"),
 		kong.Help(overview.PrintHelp),
 		kong.DefaultEnvars("PLACED"),
+		kong.PostBuild(detachDemoFromVariables),
 		kong.Vars{"version": versionLine()},
 		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),

@@ -81,6 +81,9 @@ func (c *serveCommand) plainConfig() node.Config {
 func (c *serveCommand) openCassandra(
 	ctx context.Context, log *slog.Logger, metrics prometheus.Registerer,
 ) (store.Store, error) {
+	if c.cassandraStandIn != nil {
+		return c.cassandraStandIn(), nil
+	}
 	return c.OpenCassandra(ctx, log, metrics)
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/transport"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/auth"
 )
 
@@ -74,6 +74,8 @@ type serveCommand struct {
 
 	memorySource  string // where MemoryLimit comes from, for messages
 	memoryWarning string // set if the flag is above the real limit
+
+	cassandraStandIn func() store.Store // the demo sets it to use its temporary store instead of Cassandra
 }
 
 // AfterApply is kong's hook after parsing. It fills in the defaults that depend on other flags or on the machine.
@@ -94,11 +96,11 @@ func useTwoThreads() {
 
 // Run serves until SIGTERM or an interrupt, then shuts down gracefully.
 func (c *serveCommand) Run(ctx context.Context, s *terminal.Streams) error {
-	return c.serve(ctx, s, func(*transport.Server) {})
+	return c.serve(ctx, s, func(*node.Node) {})
 }
 
 // serve runs the node until ctx ends. It calls onListening each time that the listeners are open.
-func (c *serveCommand) serve(ctx context.Context, s *terminal.Streams, onListening func(*transport.Server)) error {
+func (c *serveCommand) serve(ctx context.Context, s *terminal.Streams, onListening func(*node.Node)) error {
 	if err := c.checkMemoryLimit(); err != nil {
 		return err
 	}
@@ -117,7 +119,7 @@ func (c *serveCommand) serve(ctx context.Context, s *terminal.Streams, onListeni
 		n.Member().Announce(s.Out)
 		c.announceJoin(s, n)
 		reportStarted(log)
-		onListening(n.Server())
+		onListening(n)
 	})
 }
 

@@ -69,6 +69,7 @@ var commandImports = map[string][]string{
 	"terminal": {},
 
 	"cassandraflags": {"terminal"},
+	"democluster":    {"cassandraflags", "demo"},
 }
 
 func TestImportsGoDown(t *testing.T) {

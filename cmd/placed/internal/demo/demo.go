@@ -1,9 +1,11 @@
-// Package demo simulates the players of placed demo. It reaches the node only through the Go client, as any bot could.
+// Package demo simulates the players of placed demo. They reach the node only through the Go client, as any bot could.
 //
 // Six groups paint a picture each. They begin with a rush without a cooldown, so the pictures appear within seconds.
 // Later a troll with many names scribbles over one picture, and a player reports that.
 //
 // Begin reading at Start and Simulation.Run.
+//
+// The demo of a cluster has other players: a Crowd paints a mural, and an Audit checks the answers that it gets.
 package demo
 
 import (
@@ -36,8 +38,8 @@ const (
 	lookEvery = time.Second
 )
 
-// title tells visitors that the players are not real.
-const title = "Demo with simulated players"
+// Title tells visitors that the players are not real.
+const Title = "Demo with simulated players"
 
 // Simulation is the simulated players of one board.
 type Simulation struct {
@@ -52,15 +54,15 @@ type Simulation struct {
 // The node must trust this machine as a proxy. The players disconnect when ctx ends.
 func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, error) {
 	s := &Simulation{url: url, admin: admin}
-	if err := s.checkBoard(ctx); err != nil {
+	if err := checkBoard(ctx, url, admin); err != nil {
 		return nil, err
 	}
-	labels := client.SettingsPatch{Title: new(title)}
+	labels := client.SettingsPatch{Title: new(Title)}
 	if err := s.changeSettings(ctx, labels); err != nil {
 		return nil, err
 	}
 	var err error
-	if s.watcher, err = s.dial(ctx, client.Options{Whole: true, Mirror: true}); err != nil {
+	if s.watcher, err = dial(ctx, url, client.Options{Whole: true, Mirror: true}); err != nil {
 		return nil, err
 	}
 	if err := s.watcher.Live(ctx); err != nil {
@@ -79,24 +81,24 @@ func Start(ctx context.Context, url string, admin *client.Admin) (*Simulation, e
 // checkBoard makes sure that the players' address leads to the board of the admin token.
 // Some systems let two programs listen on one port, one of them for all addresses.
 // The other one may serve a real board.
-func (s *Simulation) checkBoard(ctx context.Context) error {
-	own, err := s.admin.Status(ctx)
+func checkBoard(ctx context.Context, url string, admin *client.Admin) error {
+	own, err := admin.Status(ctx)
 	if err != nil {
 		return err
 	}
-	public, err := (&client.API{URL: s.url}).Config(ctx)
+	public, err := (&client.API{URL: url}).Config(ctx)
 	if err != nil {
 		return err
 	}
 	if public.Epoch != own.Epoch {
-		return fmt.Errorf("another board answers at %s. Choose another address with --listen", s.url)
+		return fmt.Errorf("another board answers at %s. Choose another address with --listen", url)
 	}
 	return nil
 }
 
 // dial opens a session that lasts until ctx ends.
-func (s *Simulation) dial(ctx context.Context, options client.Options) (*client.Session, error) {
-	session, err := client.Dial(ctx, s.url, options)
+func dial(ctx context.Context, url string, options client.Options) (*client.Session, error) {
+	session, err := client.Dial(ctx, url, options)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,8 @@ var (
 	animals    = []string{"Otter", "Heron", "Badger", "Gecko", "Moose", "Panda", "Finch", "Walrus", "Lynx"}
 )
 
+func playerName(n int) string { return adjectives[n%len(adjectives)] + " " + animals[n%len(animals)] }
+
 // group is some players who paint one design.
 type group struct {
 	design
@@ -48,10 +50,9 @@ func (g *group) found(ctx context.Context, s *Simulation, first int) error {
 	var joining errgroup.Group
 	for i := range g.players {
 		n := first + i
-		name := adjectives[n%len(adjectives)] + " " + animals[n%len(animals)]
 		address := fmt.Sprintf("2001:db8:%x::1", n) // a network for each player, from the range for documentation
 		joining.Go(func() (err error) {
-			g.players[i], err = s.join(ctx, name, address)
+			g.players[i], err = s.join(ctx, playerName(n), address)
 			return err
 		})
 	}

@@ -27,7 +27,8 @@ type player struct {
 // join signs a player in, as if from an IP address. The desk groups names by the network from which they signed in.
 // Without addresses of their own, the players, the troll and the user would all be one group.
 func (s *Simulation) join(ctx context.Context, name, address string) (*player, error) {
-	session, err := s.dial(ctx, client.Options{Name: name, HTTPClient: &http.Client{Transport: forwardedFor(address)}})
+	options := client.Options{Name: name, HTTPClient: &http.Client{Transport: forwardedFor(address)}}
+	session, err := dial(ctx, s.url, options)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

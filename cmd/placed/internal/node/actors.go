@@ -79,10 +79,10 @@ func (n *Node) explainJoin(err error) error {
 	return err
 }
 
-// keepClusterPorts keeps an owner's ports for a restart, so that its edges find it again.
+// keepClusterPorts keeps the ports for a restart, so that the nodes that join this one find it again.
 func (n *Node) keepClusterPorts() {
 	asked := n.config.Cluster
-	if asked.Role != actors.RoleOwnerWithEdges {
+	if n.member == nil || n.config.isEdge() {
 		return
 	}
 	n.state.gossipListen = withChosenPort(asked.GossipListen, n.member.GossipAddress())

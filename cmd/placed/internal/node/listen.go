@@ -90,15 +90,15 @@ func (n *Node) PageURL() string {
 func (n *Node) explainListen(err error) error {
 	switch {
 	case errors.Is(err, transport.ErrAdminListen):
-		return listenError("--admin-listen", n.serverConfig.AdminListen, err)
+		return ListenError("--admin-listen", n.serverConfig.AdminListen, err)
 	case n.config.Domain != nil:
 		return domainListenError("--listen", n.serverConfig.Listen, err)
 	}
-	return listenError("--listen", n.serverConfig.Listen, err)
+	return ListenError("--listen", n.serverConfig.Listen, err)
 }
 
-// listenError explains why listening on an address failed, and which flag to change.
-func listenError(flag, address string, err error) error {
+// ListenError explains why listening on an address failed, and which flag to change.
+func ListenError(flag, address string, err error) error {
 	switch {
 	case neterr.AddressInUse(err):
 		return fmt.Errorf("%s is in use. Is another placed running? Choose another address with %s", address, flag)
@@ -130,7 +130,7 @@ func (n *Node) keepCertificate(manager *domain.Manager) error {
 	return nil
 }
 
-// domainListenError is listenError for the ports of --domain, where choosing another port is rarely the answer.
+// domainListenError is ListenError for the ports of --domain, where choosing another port is rarely the answer.
 func domainListenError(flag, address string, err error) error {
 	switch {
 	case neterr.AddressInUse(err):
@@ -140,5 +140,5 @@ func domainListenError(flag, address string, err error) error {
 		return fmt.Errorf("the port of %s needs administrator rights. "+
 			"Use the systemd service, which has them, or forward the port to one above 1023 and set %s", address, flag)
 	}
-	return listenError(flag, address, err)
+	return ListenError(flag, address, err)
 }

@@ -1,0 +1,63 @@
+package democluster
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
+
+// addStandIn adds a node that answers health checks with a status. Its other answers repeat what it was told.
+func addStandIn(t *testing.T, b *balancer, status int) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.RequestURI() == "/readyz?for=balancer" {
+			w.WriteHeader(status)
+			return
+		}
+		fmt.Fprintf(w, "%d|%s|%s|%s", status, r.Host, r.Header.Get("X-Forwarded-For"), r.Header.Get("Authorization"))
+	}))
+	t.Cleanup(server.Close)
+	address := server.Listener.Addr().String()
+	t.Cleanup(b.add(Addresses{Players: address, Operators: address}))
+}
+
+// TestBalancerChoosesTheHealthiest: players reach the best node that there is, and cannot pose as somebody else.
+func TestBalancerChoosesTheHealthiest(t *testing.T) {
+	b := newBalancer()
+	for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound, http.StatusOK} {
+		addStandIn(t, b, status)
+		want := fmt.Sprintf("%d|example.com|192.0.2.1|", status)
+		eventually(t, want, func() bool { // on a busy machine, a check may time out
+			request, response := httptest.NewRequest("GET", "/", nil), httptest.NewRecorder()
+			request.Header.Set("X-Forwarded-For", "127.0.0.1")
+			b.servePlayers(response, request)
+			return response.Body.String() == want
+		})
+	}
+}
+
+// TestBalancerClosesConnections: players leave a frozen node, but no node that drains or is as good as the others.
+func TestBalancerClosesConnections(t *testing.T) {
+	for name, c := range map[string]struct {
+		checks     []health
+		other      health
+		wantClosed bool
+	}{
+		"frozen":        {[]health{silent, silent, silent}, healthy, true},
+		"unfit":         {[]health{unfit, unfit, unfit}, healthy, true},
+		"slow at times": {[]health{silent, silent, healthy, silent}, healthy, false},
+		"draining":      {[]health{draining, draining, draining}, healthy, false},
+		"all are slow":  {[]health{silent, silent, silent}, silent, false},
+	} {
+		closed := false
+		node := &backend{requests: map[*http.Request]context.CancelFunc{{}: func() { closed = true }}}
+		b := &balancer{backends: []*backend{node, {health: c.other}}}
+		for _, result := range c.checks {
+			b.recordCheck(node, result)
+		}
+		if closed != c.wantClosed {
+			t.Errorf("%s: closed is %t", name, closed)
+		}
+	}
+}
