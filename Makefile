@@ -203,7 +203,7 @@ cassandra-3: ## run three Cassandra nodes on 127.0.0.1, .2 and .3, port 9042, un
 	@exec bin/cassandra -ring -dir .cache/cassandra-3 -port 9042
 
 .PHONY: cluster
-cluster: build ## three nodes and a Cassandra on this machine until Ctrl-C; CLUSTER='--cooldown 10s ...' for flags of the nodes
+cluster: build ## the demo of a cluster on a real Cassandra until Ctrl-C; CLUSTER='--nodes 5 ...' for flags of the demo
 	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
 	@exec .ci/cluster $(CLUSTER)
 

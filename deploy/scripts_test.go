@@ -18,23 +18,16 @@ import (
 // hold the caller's pipes open.
 const stubProgram = `#!/usr/bin/env bash
 printf '%s\n' "$$" "$PLACED_SESSION_KEY" "$@" >>"$(basename "$0").calls"
+[ -n "$ONCE" ] && exit
+trap 'basename "$0" >>stopped; kill $!; exit 0' TERM
+sleep 600 >/dev/null 2>&1 &
 echo 'Cassandra answers'
 echo '  cluster    gossip'
-[ -n "$ONCE" ] && exit
-trap 'kill $!; exit 0' TERM
-sleep 600 >/dev/null 2>&1 &
 wait
 `
 
-// TestClusterScriptRestartsNodes runs the scripts of make cluster and make edges with stubs for the programs. The commands that they
-// print must kill a node, and start it again as it was started.
-func TestClusterScriptRestartsNodes(t *testing.T) {
-	for _, script := range []string{".ci/cluster", ".ci/edges"} {
-		t.Run(filepath.Base(script), func(t *testing.T) { testClusterScript(t, script) })
-	}
-}
-
-func testClusterScript(t *testing.T, script string) {
+// withStubs copies a script into a new folder, with stubs for the programs. It returns the folder.
+func withStubs(t *testing.T, script string) string {
 	dir := t.TempDir()
 	for path, text := range map[string]string{
 		script: readFile(t, "../"+script), ".ci/processes.sh": readFile(t, "../.ci/processes.sh"), "bin/placed": stubProgram, "bin/cassandra": stubProgram,
@@ -47,7 +40,34 @@ func testClusterScript(t *testing.T, script string) {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command(filepath.Join(dir, script), "--announce", "two words")
+	return dir
+}
+
+// TestClusterScript: make cluster runs the demo on its Cassandra. It stops the demo first, which then drops its keyspace.
+func TestClusterScript(t *testing.T) {
+	dir := withStubs(t, ".ci/cluster")
+	cmd := exec.Command(filepath.Join(dir, ".ci/cluster"), "--nodes", "5")
+	cmd.Env = append(os.Environ(), "CASSANDRA_PORT=1234")
+	process := testprocess.Start(t, cmd, syscall.SIGTERM)
+	if _, err := process.AwaitOutput(t.Context(), readyTimeout, "gossip"); err != nil {
+		t.Fatal(err)
+	}
+	if err := process.Stop(readyTimeout); err != nil {
+		t.Fatal(err)
+	}
+	const wantArgs = "\ndemo\n--cassandra-hosts\n127.0.0.1:1234\n--nodes\n5\n"
+	if got := readFile(t, filepath.Join(dir, "placed.calls")); !strings.HasSuffix(got, wantArgs) {
+		t.Errorf("placed got %q, want %q", got, wantArgs)
+	}
+	if got := readFile(t, filepath.Join(dir, "stopped")); got != "placed\ncassandra\n" {
+		t.Errorf("the programs stopped in the order %q", got)
+	}
+}
+
+// TestEdgesScriptRestartsNodes: the commands that make edges prints kill a node, and start it again as it was started.
+func TestEdgesScriptRestartsNodes(t *testing.T) {
+	dir := withStubs(t, ".ci/edges")
+	cmd := exec.Command(filepath.Join(dir, ".ci/edges"), "--announce", "two words")
 	cmd.Env = append(os.Environ(), "DIR=its data")
 	process := testprocess.Start(t, cmd, syscall.SIGTERM)
 	if _, err := process.AwaitOutput(t.Context(), readyTimeout, "Ctrl-C"); err != nil {
