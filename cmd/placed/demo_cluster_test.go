@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
-// system_test/demo_test.go and the browser tests run the demo's cluster.
+// system_test/demo_linux_test.go and the browser tests run the demo's cluster.
 
 // TestDemoClusterFailsCleanly: a cluster that cannot start names the cause, and leaves no folder.
 func TestDemoClusterFailsCleanly(t *testing.T) {
