@@ -85,7 +85,7 @@ func TestDocumentedGrantsCreateTheSchema(t *testing.T) {
 		t.Errorf("got log %q, want a warning that the keyspace keeps its replication", log.String())
 	}
 	confined.Keyspace = cassandratest.NewKeyspace()
-	wantErrorLine(t, CreateSchema(t.Context(), confined), "CREATE permission on <all keyspaces>")
+	wantErrorLine(t, CreateSchema(t.Context(), confined), "CREATE permission on <all keyspaces>", admin.Hosts[0])
 
 	creator := newRole(t, admin, "CREATE ON ALL KEYSPACES")
 	creator.Keyspace = confined.Keyspace

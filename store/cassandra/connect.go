@@ -164,6 +164,9 @@ func (c *connection) nameHost(err error) error {
 	return err
 }
 
+// describe returns the error of a request in one line, with its host.
+func (c *connection) describe(err error) string { return oneLine(c.nameHost(err).Error()) }
+
 // connectHints maps parts of the driver's error messages to advice. The driver has no typed errors for these.
 var connectHints = []struct{ match, hint string }{
 	{"authentication required", "give --cassandra-user and its password"},

@@ -22,9 +22,9 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		return nil, err
 	}
 	schemaCtx, _ := newSchemaAgreement(ctx, bootstrap)
-	err = checkSchema(schemaCtx, bootstrap.Session, cfg.Keyspace)
+	err = checkSchema(schemaCtx, bootstrap, cfg.Keyspace)
 	if err == nil {
-		err = checkReplication(schemaCtx, bootstrap.Session, &cfg, dc)
+		err = checkReplication(schemaCtx, bootstrap, &cfg, dc)
 	}
 	bootstrap.Close()
 	if err != nil {
@@ -69,7 +69,8 @@ func (s *Store) prepare(ctx context.Context) error {
 	preparing.Wait()
 	for _, err := range errs {
 		if err != nil {
-			return fmt.Errorf("cassandra: prepare the statements: %s", oneLine(err.Error()))
+			hosts := addressesOf(s.session.hosts.all()) // the driver does not say which one it has asked
+			return fmt.Errorf("cassandra: prepare the statements on one of %s: %s", hosts, s.session.describe(err))
 		}
 	}
 	return nil

@@ -69,12 +69,12 @@ func replicationClause(text string, dc localDC) (string, error) {
 
 // checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered. It warns if the
 // keyspace could lose accepted placements (I2).
-func checkReplication(ctx context.Context, session *gocql.Session, cfg *Config, dc localDC) error {
+func checkReplication(ctx context.Context, session *connection, cfg *Config, dc localDC) error {
 	var replication map[string]string
 	err := session.Query("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", cfg.Keyspace).
 		WithContext(ctx).Consistency(gocql.One).Scan(&replication)
 	if err != nil {
-		return fmt.Errorf("cassandra: read the replication of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
+		return fmt.Errorf("cassandra: read the replication of keyspace %s: %s", cfg.Keyspace, session.describe(err))
 	}
 	copies, err := localReplicas(replication, dc)
 	if err != nil {
@@ -128,12 +128,12 @@ func localReplicas(replication map[string]string, dc localDC) (int, error) {
 // warnIfPeriodicSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
 // and proposals of conditional writes go through the same log, so replicas that lose power together can forget a commit
 // that they agreed on. It also warns if it cannot read the setting, which takes a grant of its own.
-func warnIfPeriodicSync(ctx context.Context, session *gocql.Session, log *slog.Logger) {
+func warnIfPeriodicSync(ctx context.Context, session *connection, log *slog.Logger) {
 	var sync string
 	err := session.Query("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'").WithContext(ctx).Consistency(gocql.One).Scan(&sync)
 	if err != nil {
 		log.Warn("cannot check that Cassandra syncs its disk before it answers: make sure that commitlog_sync is batch or group, "+
-			"or grant this user SELECT on system_views.settings", "error", oneLine(err.Error()))
+			"or grant this user SELECT on system_views.settings", "error", session.describe(err))
 	} else if sync == "periodic" {
 		log.Warn("Cassandra answers before its disk has the data, so accepted placements can be lost when machines lose power together: " +
 			"set commitlog_sync to batch or group, see docs/cluster.md")

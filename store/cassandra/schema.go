@@ -83,7 +83,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	}
 	ctx, agreement := newSchemaAgreement(ctx, session)
 	var statements []string
-	switch exists, err := keyspaceExists(ctx, session.Session, cfg.Keyspace); {
+	switch exists, err := keyspaceExists(ctx, session, cfg.Keyspace); {
 	case err != nil:
 		return err
 	case !exists: // even with IF NOT EXISTS, the statement needs CREATE on all keyspaces
@@ -91,7 +91,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	case cfg.Replication != "" && cfg.Log != nil:
 		cfg.Log.Warn("--cassandra-replication changed nothing: the keyspace already exists and keeps its replication", "keyspace", cfg.Keyspace)
 	}
-	found, err := findColumns(ctx, session.Session, cfg.Keyspace)
+	found, err := findColumns(ctx, session, cfg.Keyspace)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 			err = agreement.await(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("cassandra: create the schema of keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
+			return fmt.Errorf("cassandra: create the schema of keyspace %s: %s", cfg.Keyspace, session.describe(err))
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func DropKeyspace(ctx context.Context, cfg Config) error {
 	defer session.Close()
 	err = session.Query("DROP KEYSPACE IF EXISTS " + cfg.Keyspace).WithContext(ctx).Exec()
 	if err != nil {
-		return fmt.Errorf("cassandra: drop keyspace %s: %s", cfg.Keyspace, oneLine(err.Error()))
+		return fmt.Errorf("cassandra: drop keyspace %s: %s", cfg.Keyspace, session.describe(err))
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func (t *table) missing(keyspace string, found map[string]string) []string {
 }
 
 // findColumns returns the types of all columns, by table and name.
-func findColumns(ctx context.Context, session *gocql.Session, keyspace string) (map[string]map[string]string, error) {
+func findColumns(ctx context.Context, session *connection, keyspace string) (map[string]map[string]string, error) {
 	found := map[string]map[string]string{}
 	it := session.Query("SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?", keyspace).
 		WithContext(ctx).Consistency(gocql.One).Iter()
@@ -159,23 +159,23 @@ func findColumns(ctx context.Context, session *gocql.Session, keyspace string) (
 		found[t][c] = typ
 	}
 	if err := it.Close(); err != nil {
-		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %s", keyspace, oneLine(err.Error()))
+		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %s", keyspace, session.describe(err))
 	}
 	return found, nil
 }
 
 // keyspaceExists reports whether a keyspace exists. It needs no grant.
-func keyspaceExists(ctx context.Context, session *gocql.Session, keyspace string) (bool, error) {
+func keyspaceExists(ctx context.Context, session *connection, keyspace string) (bool, error) {
 	var name string
 	err := session.Query("SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace).WithContext(ctx).Consistency(gocql.One).Scan(&name)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return false, fmt.Errorf("cassandra: look for keyspace %s: %s", keyspace, oneLine(err.Error()))
+		return false, fmt.Errorf("cassandra: look for keyspace %s: %s", keyspace, session.describe(err))
 	}
 	return err == nil, nil
 }
 
 // checkSchema compares what exists with what is needed.
-func checkSchema(ctx context.Context, session *gocql.Session, keyspace string) error {
+func checkSchema(ctx context.Context, session *connection, keyspace string) error {
 	exists, err := keyspaceExists(ctx, session, keyspace)
 	if err != nil {
 		return err
@@ -210,12 +210,12 @@ func checkSchema(ctx context.Context, session *gocql.Session, keyspace string) e
 }
 
 // checkSchemaVersion refuses tables of another version. If they have no version, only their columns are checked.
-func checkSchemaVersion(ctx context.Context, session *gocql.Session, keyspace string) error {
+func checkSchemaVersion(ctx context.Context, session *connection, keyspace string) error {
 	var comment string
 	err := session.Query("SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?", keyspace, boardID).
 		WithContext(ctx).Consistency(gocql.One).Scan(&comment)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %s", keyspace, oneLine(err.Error()))
+		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %s", keyspace, session.describe(err))
 	}
 	var version int
 	if _, err := fmt.Sscanf(comment, schemaComment, &version); err != nil || version == schemaVersion {
