@@ -5,8 +5,12 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"io"
+	"net"
 	"strings"
 	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 var ourSecret, theirSecret = Secret(bytes.Repeat([]byte{1}, 32)), Secret(bytes.Repeat([]byte{2}, 32))
@@ -112,4 +116,24 @@ func TestOnlyTheSecretAdmits(t *testing.T) {
 	}
 	awaitView(t, a, b)
 	exchange(t, a, b)
+}
+
+// TestOtherProgramsAreNoRefusedNodes: a port scan or a misdirected health check raises no alert about a machine.
+func TestOtherProgramsAreNoRefusedNodes(t *testing.T) {
+	a := startWith(t, func(c *Config) {
+		c.Keys, c.KeysFixed, c.TLS = [][]byte{ourSecret.GossipKey()}, true, secretTLS(t, ourSecret)
+	})
+	for _, address := range []string{a.GossipAddress(), a.Address()} {
+		for _, greeting := range []string{"", "\r\n\r\n", "GET / HTTP/1.0\r\n\r\n"} {
+			conn := testport.Dial(t, address).(*net.TCPConn)
+			if _, err := io.WriteString(conn, greeting); err != nil {
+				t.Fatal(err)
+			}
+			_ = conn.CloseWrite()
+			_, _ = io.Copy(io.Discard, conn) // the node closes the connection after it has judged it
+		}
+	}
+	if refused := a.Refused(); len(refused) > 0 {
+		t.Errorf("the node lists %v", refused)
+	}
 }
