@@ -94,7 +94,7 @@ func (s Source) Write(ctx context.Context, w io.Writer) (err error) {
 		Format: Format, Version: s.Version, Store: "pebble", StoreFormat: meta.Format,
 		Epoch: fmt.Sprintf("%016x", meta.Epoch), AtMs: time.Now().UnixMilli(),
 	}
-	files, release, err := s.filesForBackup(ctx, meta)
+	files, release, err := s.Files(ctx, meta)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}

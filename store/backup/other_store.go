@@ -19,6 +19,9 @@ import (
 // copyMemTableBytes is the memtable of a temporary store. It is small, so that all memtables fit into the space that Load leaves free.
 const copyMemTableBytes = 16 << 20
 
+// copyCacheBytes is the block cache of a temporary store, which is hardly read.
+const copyCacheBytes = 8 << 20
+
 // ReserveCopy returns an empty directory for a temporary store, and removes what a crash has left there. release removes the directory.
 func (d DataDir) ReserveCopy() (dir string, release func() error, err error) {
 	parent := d.Board() + ".copy"
@@ -44,8 +47,8 @@ func (d DataDir) ReserveCopy() (dir string, release func() error, err error) {
 	return dir, release, nil
 }
 
-// filesForBackup returns the board as the files of an embedded store. release removes them.
-func (s Source) filesForBackup(ctx context.Context, meta store.Meta) (files []store.BackupFile, release func() error, err error) {
+// Files returns the board as the files of an embedded store. release removes them.
+func (s Source) Files(ctx context.Context, meta store.Meta) (files []store.BackupFile, release func() error, err error) {
 	if embedded, ok := s.Store.(store.BackupSource); ok {
 		return embedded.FilesForBackup(ctx)
 	}
@@ -55,6 +58,7 @@ func (s Source) filesForBackup(ctx context.Context, meta store.Meta) (files []st
 	}
 	config := pebble.DefaultConfig(dir)
 	config.MemTableBytes, config.Logger = copyMemTableBytes, slog.New(slog.DiscardHandler)
+	config.CacheBytes = copyCacheBytes
 	config.Exit = func(int) {} // a failed disk ends the backup, but not the node
 	// Load checks the space too, but Create would wait for it, and so keep the node from stopping.
 	if free, err := pebble.Free(dir); err == nil && free < uint64(config.MinFreeBytes) {

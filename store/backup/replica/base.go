@@ -128,7 +128,10 @@ func (s *Sender) prepareBase(ctx context.Context) (*baseUpload, error) {
 	st := s.stream
 	u := &baseUpload{
 		sender: s, run: st.run, feed: st.feed, stored: map[string]file{}, whole: map[string]proof{},
-		manifest: manifest{Format: format, Lineage: st.lineage, Keys: s.config.Keys, Summary: s.config.Describe(ctx)},
+		manifest: manifest{
+			Format: format, Lineage: st.lineage, Keys: s.config.Keys,
+			Summary: s.config.Describe(ctx), CreatedMs: s.config.CreatedMs,
+		},
 	}
 	runs := append(c.ancestors(st.lineage), c.run(st.run))
 	runs = slices.DeleteFunc(runs, func(r *run) bool { return epochOf(r.id) != epochOf(st.run) })

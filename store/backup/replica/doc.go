@@ -15,4 +15,6 @@
 //
 // A copy is a base, or a base with the logs up to some round. A run's lineage lists the runs that it continues.
 // A board is a run that no other run continues, together with its lineage.
+//
+// A board on Cassandra has no such stream. Periodic sends it as bases without logs, in the run EPOCH/EPOCH (ADR 0046).
 package replica

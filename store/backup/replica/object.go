@@ -93,6 +93,8 @@ type manifest struct {
 	Keys    map[string][]byte `json:"keys"`
 	Files   []file            `json:"files"`
 	Summary *Summary          `json:"summary,omitempty"`
+	// CreatedMs is the board's store.Meta.CreatedAtMs. Releases up to 0.5.0 leave it out.
+	CreatedMs int64 `json:"created_ms,omitempty"`
 
 	tag string // of the object from which it was read
 }

@@ -36,6 +36,7 @@ type Config struct {
 	Store      Source
 	Bucket     bucket.Bucket
 	Epoch      uint64                         // of the board
+	CreatedMs  int64                          // see store.Meta
 	RestoredAt time.Time                      // when the board was last restored; zero if never
 	Every      time.Duration                  // the interval at which changes are sent
 	IsUrgent   func(*store.Commit) bool       // selects the commits that do not wait for the interval; may be nil

@@ -20,6 +20,7 @@ type Status struct {
 	Err      error   // why the copy cannot be sent or checked
 	CleanErr error   // why old copies cannot be deleted
 	Others   []Board // the other boards in the bucket, without summaries
+	Future   string  // the name of a full copy's base whose time is ahead of the clock, or ""
 	Sent     int64   // bytes
 }
 

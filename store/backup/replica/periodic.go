@@ -1,0 +1,220 @@
+package replica
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"path"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/backup/bucket"
+	"github.com/placed-board/placed/store/pebble"
+)
+
+const (
+	// copyTimeout is how long a full copy may take. Then it fails, long before another node would delete its files.
+	copyTimeout = leftoverAge / 2
+	// discardTimeout is how long a failed copy tries to delete its files. The rest stay for leftoverAge.
+	discardTimeout = 2 * time.Second
+)
+
+// PeriodicConfig says what a Periodic copies, and where.
+type PeriodicConfig struct {
+	Source     backup.Source
+	Meta       store.Meta // of the board
+	RestoredAt time.Time  // when the board was last restored; zero if never
+	Bucket     bucket.Bucket
+	Every      time.Duration
+	Keys       map[string][]byte              // secrets that a restore returns, by file name
+	Describe   func(context.Context) *Summary // may return nil
+
+	// MayCopy and MayDelete report whether this node is the one to do that, and whether its clock was right just now.
+	MayCopy, MayDelete func() bool
+
+	Log *slog.Logger
+	Now func() time.Time
+}
+
+// Periodic sends full copies of a board that several nodes share (ADR 0046). Each node has one.
+//
+// The bucket is their only common state. Each copy has files of its own, and its base is sent last.
+// So any number of nodes may send at once, or die at any point.
+//
+// One goroutine calls Round. Check and Status are safe for concurrent use.
+type Periodic struct {
+	config      PeriodicConfig
+	run         string
+	send, clean task // only Round uses them
+
+	sent atomic.Int64 // bytes
+
+	checking  sync.Mutex // guards the two caches, and orders the checks
+	manifests map[string]*manifest
+	readBack  map[object]error // the outcome for each file whose tag had changed
+
+	mu    sync.Mutex // guards state
+	state periodicState
+}
+
+// NewPeriodic returns a Periodic. It sends no request.
+func NewPeriodic(config PeriodicConfig) *Periodic {
+	epoch := formatEpoch(config.Meta.Epoch)
+	return &Periodic{
+		config: config, run: epoch + "/" + epoch,
+		send: task{pauseMax: basePauseMax}, clean: task{pauseMax: cleanPauseMax},
+		manifests: map[string]*manifest{}, readBack: map[object]error{},
+		state: periodicState{uncopiedAt: config.Now()},
+	}
+}
+
+// isPeriodic reports whether a run consists of full copies. All nodes write to one run, named after the epoch.
+func isPeriodic(run string) bool { return path.Base(run) == epochOf(run) }
+
+// Round sends a copy and deletes old ones, if that is due and this node may. Otherwise it makes no request.
+// It returns why the copy that is due has not been sent.
+func (p *Periodic) Round(ctx context.Context) error {
+	now := p.config.Now()
+	switch {
+	case !p.config.MayCopy() || !p.isCopyDue(now):
+		p.send.err = nil
+	case p.send.isDue(now):
+		err := p.sendIfStillDue(ctx)
+		p.send.finish(err, p.config.Now())
+	}
+	p.cleanUpIfDue(ctx)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state.sendErr, p.state.cleanErr = p.send.err, p.clean.err
+	return p.send.err
+}
+
+// isCopyDue answers from the last check.
+func (p *Periodic) isCopyDue(now time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	found := p.state.findings
+	return found.damage != nil || found.isContinued || now.Sub(found.newest) >= p.config.Every
+}
+
+// sendIfStillDue looks at the bucket first, because another node may have sent the copy.
+func (p *Periodic) sendIfStillDue(ctx context.Context) error {
+	before, err := p.check(ctx)
+	at := p.config.Now().Truncate(time.Millisecond)
+	if err != nil || !p.isCopyDue(at) || !p.config.MayCopy() {
+		return err
+	}
+	if err := p.refuseEmptyBoard(ctx, before.catalog); err != nil {
+		return err
+	}
+	if before.damage != nil {
+		p.config.Log.Warn("the backup's newest copy is damaged, so the node sends another", "error", before.damage)
+	}
+	position := max(before.catalog.run(p.run).end+1, uint64(at.UnixMilli()))
+	if err := p.sendCopy(ctx, at, position, before.lineage); err != nil {
+		return err
+	}
+	after, err := p.check(ctx)
+	switch {
+	case err != nil:
+		return err
+	case after.damage != nil:
+		return fmt.Errorf("%s: the new copy cannot be restored: %w", p.config.Bucket, after.damage)
+	case after.newest.Before(at) || after.isContinued:
+		return fmt.Errorf("%s does not list the new copy as the newest", p.config.Bucket)
+	}
+	p.config.Log.Info("sent a copy of the board to the backup", "ms", p.config.Now().Sub(at).Milliseconds())
+	return nil
+}
+
+// refuseEmptyBoard keeps a cluster that has started before its restore from adding a second board to the bucket.
+func (p *Periodic) refuseEmptyBoard(ctx context.Context, c *catalog) error {
+	if !c.hasCopies() || c.run(p.run).end > 0 || !p.config.RestoredAt.IsZero() {
+		return nil
+	}
+	blocks, err := p.config.Source.Store.Blocks(ctx)
+	if err != nil || len(blocks) > 0 {
+		return err
+	}
+	return fmt.Errorf("%s: %w", p.config.Bucket, ErrEmptyBoard)
+}
+
+// sendCopy copies the board to the disk, sends those files, and then their base.
+func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, lineage []pebble.Ancestor) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
+	defer cancel()
+	m := manifest{
+		Format: format, Lineage: lineage, Keys: p.config.Keys,
+		Summary: p.config.Describe(ctx), CreatedMs: p.config.Meta.CreatedAtMs,
+	}
+	files, release, err := p.config.Source.Files(ctx, p.config.Meta)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, release()) }()
+	m.Files, err = p.sendFiles(ctx, at, files)
+	if err == nil && p.config.Now().Sub(at) > copyTimeout { // timers stand still while a machine is suspended
+		err = fmt.Errorf("the copy has taken over %v", copyTimeout)
+	}
+	if err != nil {
+		p.discard(ctx, m.Files)
+		return err
+	}
+	content, err := json.Marshal(m)
+	if err != nil {
+		return err
+	}
+	// The files stay if this fails, because the base may have arrived all the same.
+	name := nameObject(p.run, at, formatRange(position, position), kindBase)
+	_, err = put(ctx, p.config.Bucket, name, bytes.NewReader(content), int64(len(content)))
+	return err
+}
+
+// sendFiles returns the entries of the manifest, also after an error.
+func (p *Periodic) sendFiles(ctx context.Context, at time.Time, files []store.BackupFile) ([]file, error) {
+	attempt := rand.Uint64() // two nodes may begin in the same millisecond
+	entries := make([]file, len(files))
+	uploads, ctx := errgroup.WithContext(ctx)
+	uploads.SetLimit(uploadsMax)
+	for i, f := range files {
+		entries[i] = file{Name: f.Name, Size: f.Size}
+		if f.Size > 0 {
+			entries[i].Object = nameObject(p.run, at, fmt.Sprintf("%s-%d-%x", f.Name, f.Size, attempt), kindFile)
+			uploads.Go(func() error { return p.sendFile(ctx, f, &entries[i]) })
+		}
+	}
+	return entries, uploads.Wait()
+}
+
+func (p *Periodic) sendFile(ctx context.Context, f store.BackupFile, entry *file) error {
+	in, err := f.Open()
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	entry.Tag, err = put(ctx, p.config.Bucket, entry.Object, in, f.Size)
+	if err == nil {
+		p.sent.Add(f.Size + sumBytes)
+	}
+	return err
+}
+
+// discard deletes the files of a copy that gets no base, so that retries do not fill the bucket.
+func (p *Periodic) discard(ctx context.Context, files []file) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), discardTimeout)
+	defer cancel()
+	for _, f := range files {
+		if f.Object != "" && p.config.Bucket.Delete(ctx, f.Object) != nil {
+			return
+		}
+	}
+}

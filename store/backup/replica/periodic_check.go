@@ -1,0 +1,187 @@
+package replica
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/store/pebble"
+)
+
+// This file finds out which full copies the bucket has. Every node does that, also if it sends none.
+
+// clockTolerance is how far a copy's time may be ahead of the clock. A later copy does not count for the schedule.
+const clockTolerance = time.Minute
+
+// findings are the result of a check.
+type findings struct {
+	at          time.Time         // when the check began
+	newest      time.Time         // of the board's newest whole copy; zero if there is none
+	damage      error             // of a newer copy than that
+	future      string            // the name of a base that is ahead of the clock, or ""
+	isContinued bool              // a restored board has taken this one's place, so a restore would choose that
+	lineage     []pebble.Ancestor // for the next copy
+	others      []Board
+}
+
+// listing is a catalog with its findings.
+type listing struct {
+	findings
+	catalog *catalog
+}
+
+// periodicState is what Periodic.Status needs.
+type periodicState struct {
+	findings                    findings  // of the last check that succeeded
+	uncopiedAt                  time.Time // since when no whole copy is known
+	checkErr, sendErr, cleanErr error
+}
+
+// Status says what the bucket had at the last check. Behind is the age of the newest copy.
+func (p *Periodic) Status() Status {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	state, found, now := p.state, p.state.findings, p.config.Now()
+	return Status{
+		Board: epochOf(p.run), Newest: found.newest, Checked: found.at,
+		Behind:  max(now.Sub(cmp.Or(found.newest, state.uncopiedAt)), time.Millisecond),
+		Overdue: !found.newest.IsZero() && now.Sub(found.at) > checkValid,
+		Err:     cmp.Or(state.sendErr, state.checkErr, found.damage), CleanErr: state.cleanErr,
+		Others: found.others, Future: found.future, Sent: p.sent.Load(),
+	}
+}
+
+// Check lists the bucket, and updates the status. Damage is a finding, and no error.
+func (p *Periodic) Check(ctx context.Context) error {
+	_, err := p.check(ctx)
+	return err
+}
+
+func (p *Periodic) check(ctx context.Context) (listing, error) {
+	p.checking.Lock()
+	defer p.checking.Unlock()
+	l, err := p.list(ctx)
+	if err == nil && l.damage != nil { // a listing during an upload can have a base, but miss its files
+		l, err = p.list(ctx)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state.checkErr = err
+	if err != nil {
+		return l, err
+	}
+	p.state.findings = l.findings
+	if !l.newest.IsZero() {
+		p.state.uncopiedAt = l.at
+	}
+	return l, nil
+}
+
+func (p *Periodic) list(ctx context.Context) (l listing, err error) {
+	l.at = p.config.Now()
+	l.catalog, err = readCatalog(ctx, p.config.Bucket, Patience{})
+	if err != nil {
+		return l, err
+	}
+	c := l.catalog
+	keepListed(p.manifests, c)
+	maps.DeleteFunc(p.readBack, func(o object, _ error) bool { return c.objects[o.name] != o })
+	maps.Copy(c.manifests, p.manifests)
+	defer maps.Copy(p.manifests, c.manifests)
+	if err := p.findNewest(ctx, &l); err != nil {
+		return l, err
+	}
+	err = p.findBoards(ctx, &l)
+	return l, err
+}
+
+// findNewest sets newest, damage and future.
+func (p *Periodic) findNewest(ctx context.Context, l *listing) error {
+	for _, base := range slices.Backward(l.catalog.run(p.run).bases) {
+		if base.at.Sub(p.config.Now()) > clockTolerance {
+			l.future = base.name
+			continue
+		}
+		err := p.checkFiles(ctx, l.catalog, base)
+		if err == nil {
+			l.newest = base.at
+		}
+		if !isDamage(err) {
+			return err
+		}
+		l.damage = cmp.Or(l.damage, err)
+	}
+	return nil
+}
+
+// checkFiles returns a *damageError unless a copy is whole. It downloads only the files whose tag has changed.
+func (p *Periodic) checkFiles(ctx context.Context, c *catalog, base object) error {
+	planned, err := c.plan(ctx, base)
+	if err != nil {
+		return err
+	}
+	for _, f := range planned.Files {
+		o := c.objects[f.Object]
+		if f.Size == 0 || o.hasTag(f.Tag) && o.size == f.Size+sumBytes {
+			continue
+		}
+		err, wasRead := p.readBack[o]
+		if !wasRead {
+			err = get(ctx, c.bucket, o, io.Discard)
+		}
+		if err == nil || isDamage(err) {
+			p.readBack[o] = err
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findBoards sets lineage, isContinued and others.
+func (p *Periodic) findBoards(ctx context.Context, l *listing) error {
+	c := l.catalog
+	boards, err := c.boards(ctx)
+	if err != nil {
+		return err
+	}
+	own := c.run(p.run)
+	m, err := c.newestManifest(ctx, own)
+	if m != nil {
+		l.lineage = m.Lineage
+	} else if err == nil {
+		l.lineage, err = p.firstLineage(ctx, c, boards)
+	}
+	l.isContinued = own.end > 0
+	for _, b := range boards {
+		if b.head == own {
+			l.isContinued = false
+		} else if own.end > 0 {
+			l.others = append(l.others, Board{ID: b.id, Newest: b.head.last})
+		}
+	}
+	return err
+}
+
+// firstLineage lets a restored board continue the board that it replaces. That is the only one in the bucket that was
+// created at the same moment, and has had no copy since the restore.
+func (p *Periodic) firstLineage(ctx context.Context, c *catalog, boards []*line) ([]pebble.Ancestor, error) {
+	var replaced []*line
+	for _, b := range boards {
+		m, err := c.newestManifest(ctx, b.head)
+		if err != nil {
+			return nil, err
+		}
+		if m != nil && m.CreatedMs == p.config.Meta.CreatedAtMs && b.head.last.Before(p.config.RestoredAt) {
+			replaced = append(replaced, b)
+		}
+	}
+	if len(replaced) != 1 {
+		return nil, nil
+	}
+	return c.shorten(c.lineageAfter(replaced[0])), nil
+}

@@ -1,0 +1,239 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/placed-board/placed/store/backup"
+)
+
+// clusterNode sends full copies of a server's store, which stands for the keyspace.
+type clusterNode struct {
+	*world
+	*Periodic
+	mayCopy, mayDelete bool
+	skew               time.Duration // of its clock
+}
+
+func (s *server) addNode() *clusterNode {
+	meta, err := s.store.Meta(s.t.Context())
+	s.must(err)
+	n := &clusterNode{world: s.world, mayCopy: true, mayDelete: true}
+	n.Periodic = NewPeriodic(PeriodicConfig{
+		Source: backup.Source{Store: s.store}, Meta: meta, RestoredAt: s.restoredAt, Bucket: s.world, Every: time.Hour,
+		Keys: s.sender.config.Keys, Describe: func(context.Context) *Summary { return nil }, Log: quiet,
+		MayCopy: func() bool { return n.mayCopy }, MayDelete: func() bool { return n.mayDelete },
+		Now: func() time.Time { return s.clock().Add(n.skew) },
+	})
+	return n
+}
+
+func (n *clusterNode) workAfter(d time.Duration) {
+	n.t.Helper()
+	n.advance(d)
+	n.must(n.Check(n.t.Context()))
+	n.must(n.Round(n.t.Context()))
+}
+
+// newCluster returns a board with one commit, and a node that has copied it.
+func newCluster(t *testing.T) (*server, *clusterNode) {
+	w := newWorld(t)
+	s := w.start(w.newDir())
+	s.commit()
+	n := s.addNode()
+	n.workAfter(0)
+	return s, n
+}
+
+func (w *world) namesWith(part string) []string {
+	lacks := func(name string) bool { return !strings.Contains(name, part) }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(w.objects)), lacks)
+}
+
+// wantWholeCopies checks that the bucket has this many full copies, all their files, and no other object.
+func (w *world) wantWholeCopies(want int) {
+	w.t.Helper()
+	c, err := readCatalog(w.t.Context(), w, Patience{})
+	w.must(err)
+	bases, used := w.namesWith(".base"), 0
+	for _, name := range bases {
+		p, err := c.plan(w.t.Context(), c.objects[name])
+		w.must(err)
+		used += len(c.objectsOf(p))
+	}
+	if len(bases) != want || used != len(w.objects) {
+		w.t.Fatalf("got %d copies and %d leftovers, want %d and none", len(bases), len(w.objects)-used, want)
+	}
+}
+
+func TestPeriodicScheduleSurvivesAFailover(t *testing.T) {
+	s, first := newCluster(t)
+	at := s.clock()
+	s.commit()
+	first.mayCopy = false
+	second := s.addNode()
+	s.advance(59 * time.Minute)
+	s.must(second.Round(t.Context()))
+	first.workAfter(time.Minute)
+	s.wantWholeCopies(1)
+	second.workAfter(0)
+	first.workAfter(time.Minute)
+	if got := first.Status(); got.Behind != time.Minute || got.Err != nil || got.Overdue || got.Others != nil {
+		t.Errorf("got %+v, want the other node's copy", got)
+	}
+	s.wantRestored(RestoreOptions{}, 2, 2)
+	s.wantRestored(RestoreOptions{At: at}, 1, 1)
+}
+
+func TestPeriodicKeepsADayAndAWeek(t *testing.T) {
+	s, n := newCluster(t)
+	for range 10 {
+		n.workAfter(day)
+	}
+	s.wantWholeCopies(keepDays + 2)
+	for range 26 {
+		n.workAfter(time.Hour)
+	}
+	s.wantWholeCopies(recentCopies + keepDays - 1) // the recent ones cover yesterday too
+}
+
+// The node dies at each of its requests in turn, during a copy and the clean-up after it.
+func TestPeriodicNodeDies(t *testing.T) {
+	s, n := newCluster(t)
+	n.workAfter(time.Hour)
+	s.commit()
+	objects, now := maps.Clone(s.objects), s.clock().Add(2*day)
+	for request, hasDied := 1, true; hasDied; request++ {
+		s.objects, s.now, s.calls, s.failFrom = maps.Clone(objects), now, 0, request
+		_ = s.addNode().Round(t.Context())
+		hasDied, s.failFrom = s.calls >= request, 0
+		s.wantRestored(RestoreOptions{}, 1, 2)
+		next := s.addNode()
+		next.workAfter(time.Second)
+		next.workAfter(leftoverAge)
+		s.wantWholeCopies(3)
+	}
+}
+
+// One node stalls before its base, while another sends a copy and cleans up.
+func TestPeriodicWithTwoJobsNodes(t *testing.T) {
+	for _, stall := range []time.Duration{time.Millisecond, copyTimeout} {
+		t.Run(stall.String(), func(t *testing.T) {
+			s, slow := newCluster(t)
+			twin := s.start(s.newDir()) // an embedded store makes one checkpoint at a time
+			s.must(twin.store.Renew(t.Context(), slow.config.Meta.Epoch))
+			for twin.commit() < 3 {
+			}
+			s.commit()
+			s.beforeSlowCall = func(string) {
+				s.beforeSlowCall = nil
+				twin.addNode().workAfter(stall)
+			}
+			at := s.clock().Add(time.Hour)
+			slow.workAfter(time.Hour)
+			s.wantWholeCopies(3)
+			s.wantRestored(RestoreOptions{}, 3, 3)
+			s.wantRestored(RestoreOptions{At: at}, 2, 2)
+		})
+	}
+}
+
+func TestPeriodicReplacesADamagedCopy(t *testing.T) {
+	for name, damage := range map[string]func(*world, string){
+		"missing": func(w *world, name string) { delete(w.objects, name) },
+		"cut":     func(w *world, name string) { w.objects[name] = w.objects[name][:20] },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, n := newCluster(t)
+			good := s.clock()
+			s.commit()
+			n.workAfter(time.Hour)
+			damage(s.world, slices.Max(s.namesWith(".sst")))
+			n.mayCopy = false
+			n.workAfter(30 * day)
+			if got := n.Status(); !isDamage(got.Err) || !got.Newest.Equal(good) {
+				t.Errorf("got %+v, want the damage and the earlier copy", got)
+			}
+			s.wantRestored(RestoreOptions{At: good}, 1, 1)
+			n.mayCopy, n.config.Every = true, 100*day
+			n.workAfter(time.Second)
+			s.must(n.Status().Err)
+			s.wantRestored(RestoreOptions{}, 2, 2)
+		})
+	}
+}
+
+func TestPeriodicWithAWrongClock(t *testing.T) {
+	s, n := newCluster(t)
+	n.workAfter(time.Hour)
+	wrong := s.addNode()
+	wrong.skew, wrong.mayDelete = 365*day, false
+	wrong.workAfter(0)
+	s.wantWholeCopies(3)
+	n.workAfter(time.Hour)
+	s.wantWholeCopies(4)
+	s.must(s.Delete(t.Context(), n.Status().Future)) // as the warning says
+	n.workAfter(0)
+	if got := n.Status(); got.Future != "" || !got.Newest.Equal(s.clock()) {
+		t.Errorf("got %+v, want the copy with the right time", got)
+	}
+}
+
+func TestPeriodicLeavesAnotherBoardAlone(t *testing.T) {
+	s, n := newCluster(t)
+	empty := s.start(s.newDir())
+	early := empty.addNode()
+	if err := early.Round(t.Context()); !errors.Is(err, ErrEmptyBoard) {
+		t.Errorf("got %v, want ErrEmptyBoard", err)
+	}
+	s.wantWholeCopies(1)
+	empty.commit()
+	early.workAfter(time.Hour)
+	early.workAfter(30 * day)
+	if others := early.Status().Others; len(others) != 1 {
+		t.Errorf("got %+v, want the real board", others)
+	}
+	s.wantRestored(RestoreOptions{Board: n.Status().Board}, 1, 1)
+}
+
+// The board goes to a new keyspace, to the embedded store, and back. It stays one board, whose old copies expire.
+func TestPeriodicContinuesARestoredBoard(t *testing.T) {
+	s, _ := newCluster(t)
+	var n *clusterNode
+	for _, isCluster := range []bool{true, false, true} {
+		s.advance(time.Minute)
+		s = s.takeOver()
+		commits := s.commit()
+		if isCluster {
+			n = s.addNode()
+			n.workAfter(time.Second)
+		} else {
+			s.copied()
+			commits = s.copied()
+		}
+		s.wantRestored(RestoreOptions{}, commits, commits)
+	}
+	n.workAfter((keepDays + 1) * day)
+	s.wantWholeCopies(2)
+}
+
+// A rehearsal with the same bucket must not hide the cluster that still runs.
+func TestPeriodicNoticesARehearsal(t *testing.T) {
+	s, n := newCluster(t)
+	s.advance(time.Minute)
+	s.takeOver().addNode().workAfter(time.Second)
+	s.commit()
+	n.workAfter(time.Minute)
+	others := n.Status().Others
+	if len(others) != 1 {
+		t.Fatalf("got %+v, want the rehearsal", others)
+	}
+	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: func(Board, int) error { return nil }}))
+	s.wantWholeCopies(2)
+	s.wantRestored(RestoreOptions{}, 2, 2)
+}

@@ -1,0 +1,75 @@
+package replica
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// This file applies the rule of thin.go to full copies.
+
+const (
+	// recentCopies is how many full copies of the last day stay, besides those that a restore may be reading.
+	recentCopies = 24
+	// leftoverAge is the age at which a file without a base is deleted. A node may still be sending a younger copy.
+	leftoverAge = day
+	// cleanEvery is the time between two clean-ups.
+	cleanEvery = time.Hour
+)
+
+// cleanUpIfDue also runs while copies fail, because the bucket may be full.
+func (p *Periodic) cleanUpIfDue(ctx context.Context) {
+	now := p.config.Now()
+	if !p.config.MayDelete() {
+		p.clean.err = nil
+		return
+	}
+	if !p.clean.isDue(now) {
+		return
+	}
+	p.clean.due = now.Add(cleanEvery)
+	l, err := p.check(ctx)
+	// Unless a restore would get this board's newest copy, the older ones may be all that is left.
+	if err != nil || l.newest.IsZero() || l.damage != nil || l.future != "" || l.isContinued {
+		return
+	}
+	c := l.catalog
+	garbage, err := c.periodicGarbage(ctx, append(c.ancestors(l.lineage), c.run(p.run)), now)
+	if err == nil {
+		err = c.deleteAll(ctx, garbage)
+	}
+	p.clean.finish(err, now)
+}
+
+// periodicGarbage returns what the rule does not keep of a board's runs, oldest first.
+// A base comes before its files, so that an interruption leaves no damaged copy.
+func (c *catalog) periodicGarbage(ctx context.Context, runs []*run, now time.Time) ([]object, error) {
+	copies := copiesOf(runs...)
+	recent := copies[max(len(copies)-recentCopies, 0):]
+	garbage := slices.DeleteFunc(expired(runs, now), func(o object) bool {
+		return isPeriodic(o.run) && now.Sub(o.at) <= day && slices.Contains(recent, o)
+	})
+	for _, r := range c.runs {
+		if !slices.Contains(runs, r) && r.isAbandoned(now) {
+			runs, garbage = append(runs, r), append(garbage, r.logs...)
+		}
+	}
+	usedBefore, err := c.usedFiles(ctx, runs, nil)
+	if err != nil {
+		return nil, err
+	}
+	used, err := c.usedFiles(ctx, runs, garbage)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range runs {
+		garbage = append(garbage, r.idles...)
+		for _, o := range r.files {
+			if !used[o.name] && (usedBefore[o.name] || now.Sub(o.at) > leftoverAge) {
+				garbage = append(garbage, o)
+			}
+		}
+	}
+	slices.SortStableFunc(garbage, func(a, b object) int { return a.at.Compare(b.at) })
+	return garbage, nil
+}
