@@ -37,7 +37,8 @@ func (b newerBoard) String() string {
 // newerBoards has the open boards, oldest first.
 type newerBoards struct {
 	boards  []newerBoard
-	copyDir string // of the newer copy; "" if there is none
+	copyDir string          // of the newer copy; "" if there is none
+	copied  backup.Manifest // of the newer copy
 }
 
 // addCopy unpacks the newest copy into the new board's directory. So whatever discards that also discards the copy.
@@ -62,7 +63,7 @@ func (n *newerBoards) addCopy(req *Request, boardDir string, r *Result) error {
 		return os.RemoveAll(dir)
 	}
 	r.NewerCopyMs = m.AtMs
-	n.copyDir = dir
+	n.copyDir, n.copied = dir, m
 	n.boards = append(n.boards, newerBoard{Store: st})
 	return nil
 }
@@ -82,6 +83,26 @@ func (n *newerBoards) addReplaced(ctx context.Context, dir backup.DataDir, repor
 		return
 	}
 	n.boards = append(n.boards, newerBoard{Store: st, isReplaced: true})
+}
+
+// addReplacedStore opens the board that Request.Replaced finds. restored is the unpacked backup, and m its manifest.
+func (n *newerBoards) addReplacedStore(
+	ctx context.Context, req *Request, restored store.Store, m backup.Manifest,
+) error {
+	if req.Replaced == nil || req.Exact {
+		return nil
+	}
+	meta, err := restored.Meta(ctx)
+	if err != nil {
+		return err
+	}
+	if n.copyDir != "" {
+		m = n.copied
+	}
+	if st := req.Replaced(ctx, m, meta.CreatedAtMs); st != nil {
+		n.boards = append(n.boards, newerBoard{Store: st, isReplaced: true})
+	}
+	return nil
 }
 
 func (n *newerBoards) hasReplaced() bool {

@@ -38,6 +38,9 @@ type Request struct {
 	// Newer unpacks the newest copy of the same backup that can be read. It is called after From, and may be nil.
 	// It returns backup.ErrNoNewerCopy if there is none.
 	Newer backup.Unpacker
+	// Replaced opens the board that IntoStore replaces, or returns nil. The restore reads and closes it. It gets the
+	// newest copy that was unpacked, and the board's store.Meta.CreatedAtMs. It may be nil.
+	Replaced func(ctx context.Context, newest backup.Manifest, createdAtMs int64) store.Store
 	// Exact keeps no newer protection.
 	Exact bool
 	// Confirm gets the manifest before any file is written, and can abort with an error. It may be nil.
@@ -114,7 +117,12 @@ func IntoStore(ctx context.Context, req Request, to backup.Target, progress back
 	}
 	// The protections follow the load, because only the same bytes can be loaded again after an interruption.
 	load.Complete = func(loaded store.Store) error { return keep(ctx, loaded, newer.boards, &r.Report, req.Log) }
-	err = backup.WithBoard(dir, req.Log, func(from *pebble.Store) error { return load.Run(ctx, from) })
+	err = backup.WithBoard(dir, req.Log, func(from *pebble.Store) error {
+		if err := newer.addReplacedStore(ctx, &req, from, r.Manifest); err != nil {
+			return err
+		}
+		return load.Run(ctx, from)
+	})
 	if err != nil {
 		return r, fmt.Errorf("restore: %w", err)
 	}

@@ -75,6 +75,8 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	defer st.Close()
+	old := oldKeyspace{flags: c.storeFlags, target: st, from: from, stderr: s.Err}
+	request.Replaced = old.open
 	result, err := restore.IntoStore(ctx, request, keyspace{st}, from.bar.showCopy)
 	from.bar.clear()
 	if errors.Is(err, store.ErrExists) {
@@ -86,6 +88,9 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	datadir.MarkMoved(c.DataDir, request.Log)
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(result.Manifest.AtMs), c.serveFlags())
+	if !c.Exact {
+		fmt.Fprintln(s.Out, old.describe())
+	}
 	c.printReport(s.Out, &result, from)
 	return c.restoreKeys(ctx, s, st, from.keys, "")
 }

@@ -50,7 +50,23 @@ func (c *RestoreCommand) restoreKeys(ctx context.Context, s *terminal.Streams, s
 			"is the board's, or players are locked out of their names.\n", datadir.SessionKeyFile)
 	case hash.Rejects(key):
 		fmt.Fprintf(s.Out, "WARNING: the session key here is not the backup's. With it, %s\n", hash.Advice())
+		if !overwrite && keys[datadir.SessionKeyFile] != nil {
+			return c.setKeysAside(s, keys)
+		}
 	}
+	return nil
+}
+
+// setKeysAside saves a backup's keys without replacing those of the data directory, which another keyspace may need.
+func (c *RestoreCommand) setKeysAside(s *terminal.Streams, keys map[string][]byte) error {
+	dir, err := os.MkdirTemp(c.DataDir, "restored-keys-")
+	if err == nil {
+		_, err = datadir.WriteKeys(dir, keys, true, "")
+	}
+	if err != nil {
+		return fmt.Errorf("the board is restored, but its keys are not: %w", err)
+	}
+	fmt.Fprintf(s.Out, "The backup's file %s is in %s.\n", datadir.SessionKeyFile, dir)
 	return nil
 }
 

@@ -1,0 +1,63 @@
+package cassandra
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gocql/gocql"
+
+	"github.com/placed-board/placed/store"
+)
+
+const (
+	boardTables = "SELECT keyspace_name FROM system_schema.columns " +
+		"WHERE table_name = 'board' AND column_name = 'created_at_ms' ALLOW FILTERING"
+	boardIdentity = "SELECT epoch, created_at_ms, WRITETIME(epoch) FROM KEYSPACE.board WHERE id = ?"
+)
+
+// OtherBoard describes the board in another keyspace of the same Cassandra.
+type OtherBoard struct {
+	Keyspace    string
+	Epoch       uint64    // see store.Meta
+	CreatedAtMs int64     // see store.Meta
+	Since       time.Time // when the keyspace got the board
+	Err         error     // why only Keyspace is known
+}
+
+// OtherBoards returns the boards in the other keyspaces, sorted by keyspace. It reads one row of each.
+func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) {
+	var keyspaces []string
+	err := s.request(ctx, opMeta, "list the keyspaces", func() error {
+		rows := s.query(ctx, boardTables).Consistency(gocql.One).Iter()
+		for name := ""; rows.Scan(&name); {
+			if name != s.keyspace && keyspaceName.MatchString(name) {
+				keyspaces = append(keyspaces, name)
+			}
+		}
+		return rows.Close()
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(keyspaces)
+	for _, keyspace := range keyspaces {
+		if b := s.readOtherBoard(ctx, keyspace); !errors.Is(b.Err, store.ErrNotFound) {
+			boards = append(boards, b)
+		}
+	}
+	return boards, ctx.Err()
+}
+
+func (s *Store) readOtherBoard(ctx context.Context, keyspace string) OtherBoard {
+	b := OtherBoard{Keyspace: keyspace}
+	var epoch, writtenMicros int64
+	stmt := strings.Replace(boardIdentity, "KEYSPACE", keyspace, 1)
+	b.Err = s.request(ctx, opMeta, "read the board's description", func() error {
+		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs, &writtenMicros)
+	})
+	b.Epoch, b.Since = uint64(epoch), time.UnixMicro(writtenMicros)
+	return b
+}
