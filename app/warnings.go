@@ -33,6 +33,14 @@ type warningsReport struct {
 	Warnings []string            `json:"warnings"`
 	Faults   []board.Fault       `json:"faults,omitempty"`
 	Backup   *board.BackupStatus `json:"backup,omitempty"`
+	Setup    *BackupSetup        `json:"backup_setup,omitempty"` // a jobs node of 0.5.0 or older drops it
+}
+
+// BackupSetup says which backups a node on Cassandra is set up for, so that nodes notice if they disagree.
+type BackupSetup struct {
+	Copies   bool  `json:"copies,omitempty"`    // it has a bucket or a folder for full copies
+	NewestMs int64 `json:"newest_ms,omitempty"` // the time of the newest copy that it has found there, or 0
+	Archives bool  `json:"archives,omitempty"`  // it writes scheduled archives
 }
 
 func newWarnings(cfg *Config) *Warnings {
@@ -47,17 +55,21 @@ func newWarnings(cfg *Config) *Warnings {
 
 // collect runs on the jobs node. It keeps a report, and returns the recent ones that say something, sorted by address.
 func (w *Warnings) collect(_ context.Context, report warningsReport) ([]warningsReport, error) {
-	saysNothing := func(r warningsReport) bool { return len(r.Warnings)+len(r.Faults) == 0 && r.Backup == nil }
+	saysNothing := func(r warningsReport) bool {
+		return len(r.Warnings)+len(r.Faults) == 0 && r.Backup == nil && r.Setup == nil
+	}
 	return slices.DeleteFunc(w.reports.add(report.Address, report), saysNothing), nil
 }
 
 // Worker returns the work of exchanging warnings with the other nodes. The functions describe this node.
 func (w *Warnings) Worker(
-	own func() []string, faults func() []board.Fault, backup func() *board.BackupStatus,
+	own func() []string, faults func() []board.Fault, backup func() *board.BackupStatus, setup func() *BackupSetup,
 ) worker.Worker {
 	return worker.Worker{Name: "shared-warnings", Every: shareWarningsEvery, Round: func(ctx context.Context) error {
 		// The jobs node may be down, or run an older release. The status reports both, and then has only this node's warnings.
-		all, _ := w.share(ctx, warningsReport{Address: w.address, Warnings: own(), Faults: faults(), Backup: backup()})
+		all, _ := w.share(ctx, warningsReport{
+			Address: w.address, Warnings: own(), Faults: faults(), Backup: backup(), Setup: setup(),
+		})
 		w.all.Store(&all)
 		return nil
 	}}
@@ -85,6 +97,17 @@ func (w *Warnings) FaultsOfOthers() (faults []board.Fault) {
 		}
 	}
 	return faults
+}
+
+// BackupSetups returns what the other nodes have reported about their backups, by address.
+func (w *Warnings) BackupSetups() map[string]BackupSetup {
+	setups := map[string]BackupSetup{}
+	for _, report := range *w.all.Load() {
+		if report.Address != w.address && report.Setup != nil {
+			setups[report.Address] = *report.Setup
+		}
+	}
+	return setups
 }
 
 // Backup returns the state of the continuous backup that some node has reported, or nil.

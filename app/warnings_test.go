@@ -19,7 +19,8 @@ func TestSharedWarnings(t *testing.T) {
 		check := func(want ...string) {
 			t.Helper()
 			own, backup := func() []string { return []string{"disk", "ended"} }, func() *board.BackupStatus { return nil }
-			_ = w.Worker(own, func() []board.Fault { return nil }, backup).Round(t.Context())
+			setup := func() *BackupSetup { return nil }
+			_ = w.Worker(own, func() []board.Fault { return nil }, backup, setup).Round(t.Context())
 			if got := w.OfOthers([]string{"disk"}); !slices.Equal(got, want) {
 				t.Errorf("got %q, want %q", got, want)
 			}

@@ -135,9 +135,8 @@ func (s *site) newNode(i int) *node {
 		n.setFlag("--edge-of", s.nodeAddress(0))
 		return n
 	}
-	n.flags = append(n.flags, "--width", "300", "--height", "250", "--cooldown", "0s")
+	n.flags = append(n.flags, "--width", "300", "--height", "250", "--cooldown", "0s", "--backup-to", "none")
 	if s.machine == edgeNode {
-		n.flags = append(n.flags, "--backup-to", "none")
 		return n
 	}
 	var join []string

@@ -17,6 +17,12 @@ import (
 // noBackup is the value of --backup-to for a board that needs no backup, and no warning about that.
 const noBackup = "none"
 
+// The default and the longest --backup-to-every on Cassandra, where each copy has the whole board.
+const (
+	fullCopyEvery    = time.Hour
+	fullCopyEveryMax = 24 * time.Hour
+)
+
 // backupFlags turn on scheduled backups.
 type backupFlags struct {
 	BackupEvery time.Duration `placeholder:"DURATION" help:"Back the board up at this interval, such as 6h (default: never)."`
@@ -43,8 +49,8 @@ func (c *serveCommand) checkBackups() error {
 
 // continuousFlags turn on the continuous backup.
 type continuousFlags struct {
-	BackupTo      string        `placeholder:"PLACE" help:"Keep a current copy of the board and its keys in a folder or at s3://BUCKET/PREFIX. The value none turns off the warning that there is no copy."`
-	BackupToEvery time.Duration `default:"10s" help:"Interval at which changes are sent to --backup-to."`
+	BackupTo      string        `placeholder:"PLACE" help:"Keep a current copy of the board and its keys in a folder or at s3://BUCKET/PREFIX. On Cassandra, give every node the same. The value none turns off the warning that there is no copy."`
+	BackupToEvery time.Duration `default:"10s" help:"Interval at which changes are sent to --backup-to. On Cassandra, the whole board is sent, by default every 1h."`
 
 	transfer.BucketFlags `embed:""`
 }
@@ -62,17 +68,19 @@ func (f *continuousFlags) cleanBackupTo() error {
 // openBackupBucket checks the flags of the continuous backup.
 // It sends no request, so a bucket that is down does not stop the start.
 func (c *serveCommand) openBackupBucket() (bucket.Bucket, error) {
+	everyMax := time.Hour
+	if c.Store == "cassandra" {
+		everyMax = fullCopyEveryMax
+	}
 	switch {
 	case c.BackupTo == "" || c.BackupTo == noBackup:
 		return nil, nil
 	case c.EdgeOf != "":
 		return nil, terminal.Usagef("an edge has no data to back up: set --backup-to on its owner")
-	case c.Store == "cassandra":
-		return nil, terminal.Usagef("--backup-to copies the files of the embedded store, and Cassandra keeps copies itself: use --backup-every")
 	case c.Store == "mem":
 		return nil, terminal.Usagef("--backup-to copies the files of the embedded store: leave out --store mem")
-	case c.BackupToEvery < time.Second || c.BackupToEvery > time.Hour:
-		return nil, terminal.Usagef("--backup-to-every %v: use 1s to 1h", c.BackupToEvery)
+	case c.BackupToEvery < time.Second || c.BackupToEvery > everyMax:
+		return nil, terminal.Usagef("--backup-to-every %v: use 1s to %.0fh", c.BackupToEvery, everyMax.Hours())
 	}
 	if err := errors.Join(c.checkMemoryForEncryption(), c.checkPassphraseArrived(storedPassphrase)); err != nil {
 		return nil, err

@@ -30,11 +30,13 @@ func TestBackupFlagsAreChecked(t *testing.T) {
 		"--backup-dir x":                          "--backup-every",
 
 		"--backup-to x --edge-of 127.0.0.1:1":            "on its owner",
-		"--backup-to x --store cassandra":                "embedded store",
+		"--backup-to x --store mem":                      "embedded store",
 		"--backup-to x --backup-to-every 10ms":           "1s to 1h",
 		"--backup-to s3:/bucket":                         "s3://BUCKET/PREFIX",
 		"--backup-to main.go":                            "is a file",
 		"--backup-to x --backup-passphrase-file main.go": "one line",
+
+		"--backup-to x --store cassandra --backup-to-every 25h": "1s to 24h",
 	} {
 		wantExit(t, runPlaced(canceled(t), append(strings.Fields(flags), "--data-dir", t.TempDir())...), 2, words)
 	}

@@ -32,6 +32,8 @@ var (
 		"unlimited", "connections-per-address", "requests-per-second", "sign-ins-per-hour", "messages-per-second",
 	}
 	boardFlagPrefixes = []string{"jwt-", "captcha-", "cassandra-"}
+	// cassandraFlags count as boardFlags on Cassandra. Edges refuse them.
+	cassandraFlags = []string{"backup-to", "backup-to-every", "backup-passphrase-file"}
 )
 
 // boardVariables hold other secrets that all nodes need. The join command only names them.
@@ -44,10 +46,14 @@ type sharedSetup struct {
 }
 
 // newSharedSetup collects the boardFlags that are given.
-func newSharedSetup(parsed *kong.Context, given map[string]bool) (s sharedSetup) {
+func newSharedSetup(parsed *kong.Context, given map[string]bool, store string) (s sharedSetup) {
+	names := boardFlags
+	if store == "cassandra" {
+		names = slices.Concat(names, cassandraFlags)
+	}
 	for _, flag := range parsed.Flags() {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(flag.Name, prefix) }
-		if !given[flag.Name] || !slices.Contains(boardFlags, flag.Name) && !slices.ContainsFunc(boardFlagPrefixes, hasPrefix) {
+		if !given[flag.Name] || !slices.Contains(names, flag.Name) && !slices.ContainsFunc(boardFlagPrefixes, hasPrefix) {
 			continue
 		}
 		value := flagText(flag.Target)
@@ -118,6 +124,9 @@ func (c *serveCommand) joinNotes() (notes []string) {
 	}
 	if set := slices.DeleteFunc(slices.Clone(boardVariables), func(name string) bool { return os.Getenv(name) == "" }); len(set) > 0 {
 		notes = append(notes, "Also give it these variables, as on this node: "+strings.Join(set, ", "))
+	}
+	if c.Store == "cassandra" && strings.HasPrefix(c.BackupTo, "s3://") {
+		notes = append(notes, "Also give it the AWS variables of the backup's bucket, as on this node.")
 	}
 	if c.Domain != "" {
 		notes = append(notes, c.Domain+" leads only to this node. To send people to edges, put a load balancer with TLS in front, and replace --domain by --public-url.")

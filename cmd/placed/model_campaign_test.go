@@ -40,7 +40,12 @@ func playInRealTime(t *testing.T, atOnce int, pause time.Duration, setUp func(*m
 // Cassandra has no reset and no folder to copy, and takes a backup only into an empty keyspace.
 func TestModelOnCassandra(t *testing.T) {
 	playInRealTime(t, 4, 20*time.Millisecond, func(m *modelNode) {
-		m.emptyStore = func() []string { return append(newKeyspace(m.t), "--create-schema") }
+		m.emptyStore = func() []string {
+			if m.storeFlags != nil { // otherwise a restore would keep the protections of the old keyspace
+				runCQL(m.t, "DELETE FROM "+keyspaceIn(m.storeFlags)+".board WHERE id = 'board'")
+			}
+			return append(newKeyspace(m.t), "--create-schema")
+		}
 		m.storeFlags = m.emptyStore()
 	}, "restore", "restore --exact", "back up with a plan", "reset", "copy the disk")
 }

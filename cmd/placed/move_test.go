@@ -30,19 +30,33 @@ func newKeyspace(t *testing.T) []string {
 	return []string{"--store", "cassandra", "--cassandra-hosts", cassandratest.SharedAddr(t), "--cassandra-keyspace", cassandratest.NewKeyspace(), "--cassandra-timeout", "1m"}
 }
 
-// formatOf returns the format number in the keyspace that the flags of newKeyspace name.
-func formatOf(t *testing.T, flags []string) (format int) {
+// keyspaceIn returns the keyspace that the flags of newKeyspace name.
+func keyspaceIn(flags []string) string { return flags[slices.Index(flags, "--cassandra-keyspace")+1] }
+
+// runCQL runs a statement. If it returns a row, columns get its values.
+func runCQL(t testing.TB, statement string, columns ...any) {
 	t.Helper()
 	cluster := gocql.NewCluster(cassandratest.SharedAddr(t))
-	cluster.Keyspace, cluster.Timeout = flags[slices.Index(flags, "--cassandra-keyspace")+1], time.Minute
+	cluster.Timeout = time.Minute
 	session, err := cluster.CreateSession()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer session.Close()
-	if err := session.Query("SELECT format FROM board").Scan(&format); err != nil {
+	if len(columns) > 0 {
+		err = session.Query(statement).Scan(columns...)
+	} else {
+		err = session.Query(statement).Exec()
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// formatOf returns the format number in the keyspace that the flags of newKeyspace name.
+func formatOf(t *testing.T, flags []string) (format int) {
+	t.Helper()
+	runCQL(t, "SELECT format FROM "+keyspaceIn(flags)+".board", &format)
 	return format
 }
 
@@ -211,8 +225,8 @@ func TestContinuousBackupIntoCassandra(t *testing.T) {
 
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	mustRun(t, append([]string{"restore", folder, "--create-schema"}, keyspace...)...)
-	wantExit(t, runPlaced(t.Context(), append([]string{"serve", "--backup-to", folder}, keyspace...)...), 2, "use --backup-every")
-	s = serve(t, keyspace...)
+	s = serve(t, append(keyspace, "--backup-to", folder)...)
+	s.awaitCopyWithoutWarnings() // the backup still has one board
 	ann.URL = s.board
 	place(t, ann, client.PostRequest{X: 1, Y: 0, Colour: 6})
 	wantContains(t, s.publicBody("/api/v1/tiles/0/0"), "Ann")

@@ -172,7 +172,6 @@ func TestRestoreNamesNewerCopiesOfAnotherBoard(t *testing.T) {
 	wantLacks(t, restore(secondID), mayLackProtections)
 }
 
-// Scheduled backups are all that a board on Cassandra has.
 func TestAScheduledBackupKeepsTheProtectionsOfLaterOnes(t *testing.T) {
 	s, archive := serveWithTrolls(t)
 	folder := t.TempDir()

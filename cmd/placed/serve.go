@@ -79,7 +79,10 @@ type serveCommand struct {
 // AfterApply is kong's hook after parsing. It fills in the defaults that depend on other flags or on the machine.
 func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
-	c.shared = newSharedSetup(parsed, given)
+	c.shared = newSharedSetup(parsed, given, c.Store)
+	if c.Store == "cassandra" && !given["backup-to-every"] {
+		c.BackupToEvery = fullCopyEvery
+	}
 	c.resolveMemoryLimit(memlimit.FromCgroup(os.DirFS("/")), memlimit.FromGoLimit(memlimit.GoLimit))
 	return errors.Join(c.applyDomain(given), c.applyClusterHost(given, systemResolver()), c.cleanBackupTo())
 }

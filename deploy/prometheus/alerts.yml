@@ -157,7 +157,7 @@ groups:
         expr: |
           max by (job, instance) (
             max_over_time(placed_backup_warnings[2m])
-              or max_over_time(placed_worker_failing{worker=~"backups|continuous-backup"}[2m])
+              or max_over_time(placed_worker_failing{worker=~"backups|continuous-backup|cluster-backup|backup-check"}[2m])
           ) > 0
         for: 5m
         labels: {severity: ticket}

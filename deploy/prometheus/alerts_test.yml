@@ -361,6 +361,7 @@ tests:
       - {series: 'placed_backup_warnings{instance="a"}', values: "1x10"}
       - {series: 'placed_backup_warnings{instance="b"}', values: "0x10"}
       - {series: 'placed_worker_failing{instance="b",worker="backups"}', values: "1x10"}
+      - {series: 'placed_worker_failing{instance="d",worker="cluster-backup"}', values: "1x10"}
       - {series: 'placed_worker_failing{instance="c",worker="continuous-backup"}', values: "1 0x9"}
       - {series: 'placed_worker_failing{instance="c",worker="rankings"}', values: "1x10"}
     alert_rule_test:
@@ -371,3 +372,5 @@ tests:
             exp_annotations: {summary: "a warns about its backup: see placed ctl status"}
           - exp_labels: {severity: ticket, instance: b}
             exp_annotations: {summary: "b warns about its backup: see placed ctl status"}
+          - exp_labels: {severity: ticket, instance: d}
+            exp_annotations: {summary: "d warns about its backup: see placed ctl status"}

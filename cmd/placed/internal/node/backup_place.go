@@ -82,6 +82,9 @@ func (n *Node) inspectBackupPlace(ctx context.Context) {
 		}
 	}
 	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
+	if n.config.Store == storeCassandra { // the board is not on this disk, and setupJudge finds a lost mount
+		return
+	}
 	watch.look(ctx, func() {
 		sameDisk := datadir.SameDisk(location, n.config.DataDir)
 		note(&watch.sameDisk, sameDisk, sameDiskWarning)

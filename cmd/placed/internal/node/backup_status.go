@@ -24,13 +24,20 @@ func (n *Node) backupWarnings() (warnings []string) {
 	if n.needsBackup() {
 		warnings = append(warnings, noBackupWarning)
 	}
+	if warning := n.backup.setupWarning.Load(); warning != nil && *warning != "" {
+		warnings = append(warnings, *warning)
+	}
 	warnings = append(warnings, n.backupPlaceWarnings()...)
-	if n.backup.sender == nil {
+	if n.backup.status == nil {
 		return warnings
 	}
-	s := n.backup.sender.Status()
+	s := n.backup.status()
 	if status := n.describeBackup(s); status.Failing && status.Error == "" {
-		warnings = append(warnings, "the continuous backup is over a minute late, because its requests take too long")
+		warnings = append(warnings, n.lateBackupWarning())
+	}
+	if s.Future != "" {
+		warnings = append(warnings, fmt.Sprintf("the backup has a copy from the future, which a restore would take "+
+			"for the newest. If the nodes' clocks are right, delete %s in %s", s.Future, n.backup.bucket))
 	}
 	if s.CleanErr != nil {
 		warnings = append(warnings, fmt.Sprintf(
@@ -41,6 +48,31 @@ func (n *Node) backupWarnings() (warnings []string) {
 		warnings = append(warnings, otherBoardsWarning(s, n.backup.bucket.String()))
 	}
 	return warnings
+}
+
+func (n *Node) lateBackupWarning() string {
+	if n.config.Store != storeCassandra {
+		return "the continuous backup is over a minute late, because its requests take too long"
+	}
+	return fmt.Sprintf("the cluster's backup has no copy from the last %v. "+
+		"If no other warning says why, the copies take too long: raise --backup-to-every", n.behindLimit())
+}
+
+// behindLimit is how far the backup may be behind. A full copy may take a second interval to arrive.
+func (n *Node) behindLimit() time.Duration {
+	if n.config.Store == storeCassandra {
+		return 2*n.config.Continuous.Every + backupGrace
+	}
+	return n.config.Continuous.Every + backupGrace
+}
+
+// isFailing reports whether operators must be told that the backup is late.
+func (n *Node) isFailing(s replica.Status) bool {
+	isLate, hasCopy := s.Behind > n.behindLimit(), !s.Newest.IsZero()
+	if n.config.Store == storeCassandra {
+		return isLate || !hasCopy && s.Err != nil && s.Behind > backupGrace
+	}
+	return isLate && (hasCopy || s.Err != nil) // the first copy of a large board may take long without any fault
 }
 
 // otherBoardsWarning names the other board with the newest copy.
@@ -63,18 +95,18 @@ func (n *Node) needsBackup() bool {
 	return isOpen || n.serverConfig.PublicURL != "" || len(n.serverConfig.TrustedProxies) > 0
 }
 
-// ownBackupStatus describes the backup that this node sends, or returns nil.
+// ownBackupStatus describes the backup that this node sends or checks, or returns nil.
 func (n *Node) ownBackupStatus() *board.BackupStatus {
-	if n.backup.sender == nil {
+	if n.backup.status == nil {
 		return nil
 	}
-	return n.describeBackup(n.backup.sender.Status())
+	return n.describeBackup(n.backup.status())
 }
 
 func (n *Node) describeBackup(s replica.Status) *board.BackupStatus {
 	status := &board.BackupStatus{
 		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(),
-		Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting,
+		Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.Waiting, Failing: n.isFailing(s),
 	}
 	if status.Copied {
 		status.AgeMs = max(time.Since(s.Newest).Milliseconds(), 0) // another server's clock may have been ahead
@@ -83,14 +115,12 @@ func (n *Node) describeBackup(s replica.Status) *board.BackupStatus {
 	if s.Err != nil {
 		status.Error = fileerr.Explain(s.Err).Error()
 	}
-	// The first copy of a large board may take long without any fault.
-	status.Failing = s.Behind > n.config.Continuous.Every+backupGrace && (status.Copied || s.Err != nil)
 	return status
 }
 
-// backupStatus is ownBackupStatus, but an edge describes the backup of its owner.
+// backupStatus is ownBackupStatus, but a node without a backup, such as an edge, describes that of another node.
 func (n *Node) backupStatus() *board.BackupStatus {
-	if n.config.isEdge() {
+	if n.backup.bucket == nil {
 		return n.services.Warnings.Backup()
 	}
 	return n.ownBackupStatus()
@@ -102,14 +132,14 @@ func (n *Node) exportBackupStatus() {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_seconds",
 			Help: "Age of the oldest change that the continuous backup lacks, or how late its check is; 0 if it has all.",
-		}, func() float64 { return max(n.backup.sender.Status().Behind, n.backup.place.unmountedFor()).Seconds() }),
+		}, func() float64 { return max(n.backup.status().Behind, n.backup.place.unmountedFor()).Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "placed_backup_behind_limit_seconds",
-			Help: "How far the continuous backup may be behind: its interval and a minute.",
-		}, (n.config.Continuous.Every+backupGrace).Seconds),
+			Help: "How far the continuous backup may be behind: its interval (on Cassandra, two) and a minute.",
+		}, n.behindLimit().Seconds),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "placed_backup_sent_bytes_total", Help: "Bytes that the continuous backup has sent.",
-		}, func() float64 { return float64(n.backup.sender.Status().Sent) }),
+		}, func() float64 { return float64(n.backup.status().Sent) }),
 	)
 }
 

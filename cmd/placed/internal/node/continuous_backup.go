@@ -30,9 +30,12 @@ const (
 
 // continuousBackup is the state of a node's continuous backup.
 type continuousBackup struct {
-	bucket bucket.Bucket   // nil without a backup
-	sender *replica.Sender // nil until the node listens
+	bucket bucket.Bucket         // nil without a backup
+	sender *replica.Sender       // nil until the node listens, and on Cassandra
+	status func() replica.Status // of the sender, or of the copies of a board on Cassandra; nil without both
 	place  placeWatch
+
+	setupWarning atomic.Pointer[string] // on Cassandra, the last result of setupJudge
 
 	summary atomic.Pointer[replica.Summary] // the newest one; nil until the board has loaded
 	isFinal atomic.Bool                     // the actors stop, so the summary stays as it is
@@ -46,7 +49,7 @@ func (n *Node) copiedStore() replica.Embedded {
 // prepareContinuousBackup runs before the actors start. So Close sends the last changes after they have stopped,
 // and before the store closes.
 func (n *Node) prepareContinuousBackup(ctx context.Context) error {
-	if n.backup.bucket == nil {
+	if n.backup.bucket == nil || n.config.Store == storeCassandra {
 		return nil
 	}
 	n.closers = append(n.closers, n.sendLastChanges)
@@ -84,7 +87,7 @@ func (n *Node) sendLastChanges() error {
 
 // startContinuousBackup starts sending changes, if the flags ask for that.
 func (n *Node) startContinuousBackup(ctx context.Context) error {
-	if n.backup.bucket == nil {
+	if n.backup.bucket == nil || n.config.Store == storeCassandra {
 		return nil
 	}
 	keys, err := datadir.ReadKeys(n.config.DataDir)
@@ -95,15 +98,20 @@ func (n *Node) startContinuousBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	meta, err := n.store.Meta(ctx)
+	if err != nil {
+		return err
+	}
 	n.backup.sender, err = replica.NewSender(replica.Config{
 		Store: n.copiedStore(), Bucket: n.backup.bucket, Epoch: n.system.Reader.Epoch(),
 		RestoredAt: time.UnixMilli(restore.LastMs(history)),
 		Every:      n.config.Continuous.Every, Keys: keys, Describe: n.describeBoard, Log: n.log, Now: time.Now,
-		IsUrgent: restore.Protects,
+		IsUrgent: restore.Protects, CreatedMs: meta.CreatedAtMs,
 	})
 	if err != nil {
 		return err
 	}
+	n.backup.status = n.backup.sender.Status
 	n.exportBackupStatus()
 	n.onClose(func() {
 		n.describeBoard(context.Background())

@@ -88,7 +88,8 @@ func (n *Node) startWorkers(ctx context.Context) error {
 		return err
 	}
 	if n.member != nil { // last, because it reads the warnings of the others
-		workers.Start(n.services.Warnings.Worker(n.server.Warnings, n.server.LocalFaults, n.ownBackupStatus))
+		shared := n.services.Warnings
+		workers.Start(shared.Worker(n.server.Warnings, n.server.LocalFaults, n.ownBackupStatus, n.ownBackupSetup))
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (n *Node) startWebhooks(ctx context.Context) error {
 		Claim: func(ctx context.Context, key, claimant string) (bool, error) {
 			return claimMessage(ctx, n.store, key, claimant)
 		},
-		Backup: n.ownBackupStatus, RestoredMs: restore.LastMs(history),
+		Backup: n.announcedBackupStatus, RestoredMs: restore.LastMs(history),
 		Transport: http.DefaultTransport, Log: n.log,
 	})
 	if err == nil {

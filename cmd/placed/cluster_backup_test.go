@@ -1,0 +1,102 @@
+//go:build integration
+
+package main
+
+import (
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+)
+
+// serveFirstNode starts a node that others can join.
+func serveFirstNode(t *testing.T, keyspace []string, flags ...string) *testNode {
+	const cluster = "--create-schema --cluster-host=127.0.0.1 --gossip-listen=127.0.0.1:0 --remote-listen=127.0.0.1:0"
+	return serve(t, slices.Concat(keyspace, strings.Fields(cluster), flags)...)
+}
+
+// serveNextNode runs the node's join command, followed by the flags.
+func (s *testNode) serveNextNode(flags ...string) *testNode {
+	line, _, _ := strings.Cut(readText(s.t, filepath.Join(s.dir, datadir.JoinCommandFile)), "\n")
+	words := strings.Fields(line)
+	secret := tempFile(s.t, "secret", strings.TrimPrefix(words[0], joinSecretVariable+"="))
+	return startPlaced(s.t, slices.Concat(words[2:], flags, []string{"--join-secret-file", secret})...)
+}
+
+func (s *testNode) awaitStatus(words string) {
+	s.t.Helper()
+	eventually(s.t, words, func() bool { return strings.Contains(s.mustCtl("status").stdout, words) })
+}
+
+func (s *testNode) awaitCopyWithoutWarnings() {
+	s.t.Helper()
+	s.awaitStatus("the newest copy is")
+	var status board.Status
+	s.ctlJSON(&status, "status")
+	wantLacks(s.t, strings.Join(status.Warnings, "\n"), "backup")
+	if status.Backup.Failing || status.Backup.Error != "" {
+		s.t.Errorf("got %+v, want a healthy backup", status.Backup)
+	}
+}
+
+// TestClusterBackup restores a cluster's backup beside its old keyspace, and then after the loss of a keyspace.
+func TestClusterBackup(t *testing.T) {
+	folder, old, next := t.TempDir(), newKeyspace(t), newKeyspace(t)
+	first := serveFirstNode(t, old, "--width=20", "--height=20", "--cooldown=0s")
+	ann := visitor{t: t, url: first.board, header: http.Header{"Origin": {first.board}}}
+	for _, path := range []string{"/api/v1/anonymous", "/api/login/Annabel"} {
+		ann.token = decodeReply[client.SignedIn](ann.send("POST", path, "").want(200)).Token
+	}
+	first.paint("troll", 1, 5)
+	first.mustCtl("event", "next", "--yes", "--wait")
+	first.settings("set", "--no-frozen")
+	ann.paint(0, 0, 5)
+	carol := first.login("Carol")
+	first.awaitStatus("this cluster has no backup")
+
+	// The copy comes from a node that has the session key only from the join secret.
+	second := first.serveNextNode("--backup-to", folder)
+	second.awaitStatus("other nodes have a --backup-to")
+	first.stop()
+	second.awaitStatus("the newest copy is")
+	second.mustCtl("people", "erase", "Annabel", "--yes")
+	second.mustCtl("ban", "troll")
+	second.mustCtl("event", "hide", "1")
+	second.stop()
+	mustRun(t, "test-backup", folder)
+
+	restore := func(keyspace []string) (output string, _ *testNode) {
+		dir := t.TempDir()
+		output = restoreOutput(t, append([]string{folder, "--create-schema", "--data-dir", dir}, keyspace...)...)
+		wantLacks(t, output, "WARNING")
+		s := serveFirstNode(t, keyspace, "--data-dir", dir, "--backup-to", folder)
+		s.wantProtections(true, false)
+		var events []board.FinishedEvent
+		if s.ctlJSON(&events, "event", "list"); len(events) != 1 || !events[0].Hidden {
+			t.Errorf("got %+v, want one hidden event", events)
+		}
+		place(t, s.as(carol), client.PostRequest{X: 5, Y: 5, Colour: 5})
+		s.awaitCopyWithoutWarnings()
+		return output, s
+	}
+	output, first := restore(next)
+	wantContains(t, output, "from the old keyspace "+keyspaceIn(old), "erasures: 1", "bans and unbans: 1", "events: 1")
+	wantLacks(t, output, endOfProtections)
+	second = first.serveNextNode()
+	second.awaitCopyWithoutWarnings()
+	first.stop()
+	second.awaitCopyWithoutWarnings()
+	second.stop()
+	if bases, _ := filepath.Glob(filepath.Join(folder, "*", "*", "*.base")); len(bases) != 2 {
+		t.Errorf("got %q, want one copy of each keyspace", bases)
+	}
+
+	runCQL(t, "DROP KEYSPACE "+keyspaceIn(next))
+	output, _ = restore(next)
+	wantContains(t, output, "found no old keyspace", endOfProtections)
+}
