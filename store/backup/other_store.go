@@ -48,7 +48,7 @@ func (d DataDir) ReserveCopy() (dir string, release func() error, err error) {
 }
 
 // Files returns the board as the files of an embedded store. release removes them.
-func (s Source) Files(ctx context.Context, meta store.Meta) (files []store.BackupFile, release func() error, err error) {
+func (s Source) Files(ctx context.Context, meta store.Meta) (_ []store.BackupFile, release func() error, err error) {
 	if embedded, ok := s.Store.(store.BackupSource); ok {
 		return embedded.FilesForBackup(ctx)
 	}
@@ -75,6 +75,7 @@ func (s Source) Files(ctx context.Context, meta store.Meta) (files []store.Backu
 	if err = to.Create(ctx, meta); err == nil {
 		err = copyBoard(ctx, s.Store, to, s.Progress)
 	}
+	var files []store.BackupFile
 	var removeCheckpoint func() error
 	if err == nil {
 		files, removeCheckpoint, err = to.FilesForBackup(ctx)
@@ -137,3 +138,6 @@ type loadedBoard struct {
 
 // Meta implements store.Store.
 func (b loadedBoard) Meta(context.Context) (store.Meta, error) { return b.meta, nil }
+
+// Health implements store.Store. The target reports an unfinished restore as a failure, which is meant for nodes.
+func (loadedBoard) Health(context.Context) store.Health { return store.Health{} }
