@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -58,7 +59,8 @@ type Periodic struct {
 
 	sent atomic.Int64 // bytes
 
-	checking  sync.Mutex // guards the two caches, and orders the checks
+	// checking guards the two caches, and orders the checks. With a mutex, a stalled bucket would delay the stop.
+	checking  *semaphore.Weighted
 	manifests map[string]*manifest
 	readBack  map[object]error // the outcome for each file whose tag had changed
 
@@ -72,7 +74,7 @@ func NewPeriodic(config PeriodicConfig) *Periodic {
 	return &Periodic{
 		config: config, run: epoch + "/" + epoch,
 		send: task{pauseMax: basePauseMax}, clean: task{pauseMax: cleanPauseMax},
-		manifests: map[string]*manifest{}, readBack: map[object]error{},
+		checking: semaphore.NewWeighted(1), manifests: map[string]*manifest{}, readBack: map[object]error{},
 		state: periodicState{uncopiedAt: config.Now()},
 	}
 }

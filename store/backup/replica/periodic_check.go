@@ -61,8 +61,10 @@ func (p *Periodic) Check(ctx context.Context) error {
 }
 
 func (p *Periodic) check(ctx context.Context) (listing, error) {
-	p.checking.Lock()
-	defer p.checking.Unlock()
+	if err := p.checking.Acquire(ctx, 1); err != nil {
+		return listing{}, err
+	}
+	defer p.checking.Release(1)
 	l, err := p.list(ctx)
 	if err == nil && l.damage != nil { // a listing during an upload can have a base, but miss its files
 		l, err = p.list(ctx)

@@ -233,7 +233,8 @@ func TestPeriodicNoticesARehearsal(t *testing.T) {
 	if len(others) != 1 {
 		t.Fatalf("got %+v, want the rehearsal", others)
 	}
-	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: func(Board, int) error { return nil }}))
+	confirm := func(Board, int) error { return nil }
+	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: confirm}))
 	s.wantWholeCopies(2)
 	s.wantRestored(RestoreOptions{}, 2, 2)
 }
