@@ -53,7 +53,8 @@ func newSharedSetup(parsed *kong.Context, given map[string]bool, store string) (
 	}
 	for _, flag := range parsed.Flags() {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(flag.Name, prefix) }
-		if !given[flag.Name] || !slices.Contains(names, flag.Name) && !slices.ContainsFunc(boardFlagPrefixes, hasPrefix) {
+		isShared := slices.Contains(names, flag.Name) || slices.ContainsFunc(boardFlagPrefixes, hasPrefix)
+		if !given[flag.Name] || !isShared {
 			continue
 		}
 		value := flagText(flag.Target)

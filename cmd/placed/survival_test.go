@@ -208,7 +208,7 @@ var storedKinds = []struct{ files, prefix, pattern string }{
 }
 
 // notStates are the files of a data directory that need no row: the store itself, and what a node writes again when it is missing.
-const notStates = "board LOCK MOVED archive host-link join-command owner-address"
+const notStates = "board LOCK MOVED archive host-link join-command outgoing owner-address"
 
 // TestEveryStoredKindHasARow fails for a new class of partitions, key prefix, kind of journal record or file in the data directory.
 func TestEveryStoredKindHasARow(t *testing.T) {
