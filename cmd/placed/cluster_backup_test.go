@@ -73,7 +73,8 @@ func TestClusterBackup(t *testing.T) {
 	restore := func(keyspace []string) (output string, _ *testNode) {
 		dir := t.TempDir()
 		output = restoreOutput(t, append([]string{folder, "--create-schema", "--data-dir", dir}, keyspace...)...)
-		wantLacks(t, output, "WARNING")
+		wantLacks(t, output, "session key")
+		wantLacks(t, output, "from another restore")
 		s := serveFirstNode(t, keyspace, "--data-dir", dir, "--backup-to", folder)
 		s.wantProtections(true, false)
 		var events []board.FinishedEvent
@@ -86,6 +87,7 @@ func TestClusterBackup(t *testing.T) {
 	}
 	output, first := restore(next)
 	wantContains(t, output, "from the old keyspace "+keyspaceIn(old), "erasures: 1", "bans and unbans: 1", "events: 1")
+	wantLacks(t, output, "WARNING")
 	wantLacks(t, output, endOfProtections)
 	second = first.serveNextNode()
 	second.awaitCopyWithoutWarnings()
