@@ -14,7 +14,9 @@ RUN CGO_ENABLED=0 go build -trimpath -ldflags="-s -w -X main.containerListen=:80
 
 FROM alpine:3.22
 # curl is for the health check. Over TLS, BusyBox's wget leaves a zombie process behind each time.
-RUN apk add --no-cache curl && adduser -D -H -u 10001 placed && mkdir /var/lib/placed && chown placed:placed /var/lib/placed
+# A new volume gets the owner of the folder on which it is mounted. deploy/compose.yaml mounts one on /backups.
+RUN apk add --no-cache curl && adduser -D -H -u 10001 placed && \
+	mkdir /var/lib/placed /backups && chown placed:placed /var/lib/placed /backups
 COPY --from=build /placed /usr/local/bin/placed
 USER 10001:10001
 # The public listener is on every interface (see the build), so that a published port reaches it. The operators' one stays inside.

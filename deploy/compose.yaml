@@ -1,8 +1,8 @@
-# Three nodes that share one board on Cassandra, nginx as a cache in front, Prometheus and Grafana. In this folder:
+# Three nodes that share one board on Cassandra, HAProxy in front, Prometheus and Grafana. In this folder:
 #   ./secrets > .env && docker compose up --build
-# Board http://localhost:8080, Prometheus http://localhost:9090, Grafana http://localhost:3000 (admin, the password is in .env).
-# This runs on one machine with one copy of the data, so it is only for trying things out. For several machines, see
-# docs/cluster.md: leave out PLACED_INSECURE, and use three replicas in Cassandra.
+# The board is at http://localhost:8080. docs/install.md lists the other addresses.
+# The board and its backup are on one machine, so this is only for trying things out. For several machines, see
+# docs/cluster.md.
 name: placed
 
 x-node: &node
@@ -21,8 +21,12 @@ x-node: &node
     # Cluster traffic uses only the internal network "nodes", which just the nodes and Cassandra join.
     # Without this line, the nodes derive keys from the session key. All three must then restart together.
     PLACED_INSECURE: "true"
-    # Trust client addresses only from nginx.
+    # Trust client addresses only from HAProxy.
     PLACED_TRUSTED_PROXIES: 172.30.8.10/32
+    PLACED_DRAIN_NOTICE: 2s
+    PLACED_BACKUP_TO: /backups
+  volumes:
+    - backups:/backups
   ulimits:
     nofile: 1048576
 
@@ -31,30 +35,34 @@ services:
     <<: *node
     build: .. # only here, because parallel builds of one image name collide
     command: [serve, --cluster-host=172.30.9.11, --create-schema]
+    ports: ["127.0.0.1:8081:8081"]
     networks:
-      front: {}
+      front: {ipv4_address: 172.30.8.11}
       nodes: {ipv4_address: 172.30.9.11}
     depends_on:
       cassandra: {condition: service_healthy}
   placed-2:
     <<: *node
     command: [serve, --cluster-host=172.30.9.12]
+    ports: ["127.0.0.1:8082:8081"]
     networks:
-      front: {}
+      front: {ipv4_address: 172.30.8.12}
       nodes: {ipv4_address: 172.30.9.12}
     depends_on:
       placed-1: {condition: service_healthy} # it makes the tables
   placed-3:
     <<: *node
     command: [serve, --cluster-host=172.30.9.13]
+    ports: ["127.0.0.1:8083:8081"]
     networks:
-      front: {}
+      front: {ipv4_address: 172.30.8.13}
       nodes: {ipv4_address: 172.30.9.13}
     depends_on:
       placed-1: {condition: service_healthy}
 
   cassandra:
     image: cassandra:5.0
+    restart: unless-stopped
     # The durability promise needs settings that the image has no variables for.
     entrypoint: [bash, -c, "bash /durable /etc/cassandra/cassandra.yaml && exec docker-entrypoint.sh cassandra -f"]
     environment:
@@ -72,24 +80,28 @@ services:
       start_period: 120s
       retries: 5
 
-  # docs/cache/nginx.conf with its one upstream replaced by the three nodes.
-  cache:
-    image: nginx:1.28-alpine
+  # docs/proxy/haproxy.cfg with the nodes' addresses and without TLS. The image already runs as the user haproxy.
+  balancer:
+    image: haproxy:3.2-alpine
+    restart: unless-stopped
     command:
       - sh
       - -c
       - >-
-        sed 's/server 127.0.0.1:8080;/server placed-1:8080; server placed-2:8080; server placed-3:8080;/'
-        /placed.conf > /etc/nginx/conf.d/default.conf && exec nginx -g 'daemon off;'
+        sed -E 's/ 10.0.0./ 172.30.8.1/; s/bind :443.*/bind :8080/; s,/dev/log,stderr,; /(user|group) haproxy/d'
+        /placed.cfg > /tmp/haproxy.cfg && exec haproxy -db -f /tmp/haproxy.cfg
     volumes:
-      - ../docs/cache/nginx.conf:/placed.conf:ro
-    ports: ["8080:80"]
+      - ../docs/proxy/haproxy.cfg:/placed.cfg:ro
+    ulimits:
+      nofile: 1048576
+    ports: ["8080:8080"]
     networks:
       front: {ipv4_address: 172.30.8.10}
     depends_on: [placed-1, placed-2, placed-3]
 
   prometheus:
     image: prom/prometheus:v3.5.0
+    restart: unless-stopped
     volumes:
       - ./prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro
@@ -100,6 +112,7 @@ services:
 
   grafana:
     image: grafana/grafana:12.1.0
+    restart: unless-stopped
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?run ./secrets > .env first}
     volumes:
@@ -113,15 +126,18 @@ secrets:
   metrics-token:
     environment: PLACED_METRICS_TOKEN
 
+# The nodes and HAProxy have fixed addresses. Other containers get theirs from ip_range, so they never take the address
+# of a node that is down.
 networks:
   front:
     ipam:
-      config: [{subnet: 172.30.8.0/24}]
+      config: [{subnet: 172.30.8.0/24, ip_range: 172.30.8.128/25}]
   nodes:
     internal: true
     ipam:
-      config: [{subnet: 172.30.9.0/24}]
+      config: [{subnet: 172.30.9.0/24, ip_range: 172.30.9.128/25}]
 
 volumes:
+  backups:
   cassandra:
   prometheus:

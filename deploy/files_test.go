@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -105,16 +106,23 @@ type service struct {
 	PullPolicy  string `yaml:"pull_policy"`
 	Restart     string
 	Command     any
+	Ports       []string
 	Volumes     []string
 	Environment map[string]string
 	Networks    any // a list of names, or a map
 }
 
+// addressIn returns the service's fixed address in a network, or "" if it has none.
+func (s service) addressIn(network string) string {
+	networks, _ := s.Networks.(map[string]any)
+	settings, _ := networks[network].(map[string]any)
+	address, _ := settings["ipv4_address"].(string)
+	return address
+}
+
 // listensAt reports whether a node listens for cluster traffic on its address in the network "nodes", and PLACED_JOIN lists that address.
 func (s service) listensAt(command string) bool {
-	networks, _ := s.Networks.(map[string]any)
-	nodes, _ := networks["nodes"].(map[string]any)
-	address, _ := nodes["ipv4_address"].(string)
+	address := s.addressIn("nodes")
 	return address != "" && strings.Contains(command, "--cluster-host="+address) && strings.Contains(s.Environment["PLACED_JOIN"], address+":7946")
 }
 
@@ -158,6 +166,32 @@ func TestCompose(t *testing.T) {
 	for _, path := range []string{"grafana/provisioning/datasources/prometheus.yaml", "grafana/provisioning/dashboards/placed.yaml"} {
 		var parsed map[string]any
 		parseYAML(t, path, &parsed)
+	}
+}
+
+// TestComposeRunsUnattended: every service restarts, only the board is open to other machines, and the nodes share a
+// volume for their backup.
+func TestComposeRunsUnattended(t *testing.T) {
+	var file struct{ Services map[string]service }
+	parseYAML(t, "compose.yaml", &file)
+	for name, s := range file.Services {
+		if s.Restart == "" {
+			t.Errorf("%s stays down when it dies", name)
+		}
+		for _, port := range s.Ports {
+			if name != "balancer" && !strings.HasPrefix(port, "127.0.0.1:") {
+				t.Errorf("%s publishes %s to other machines", name, port)
+			}
+		}
+		if s.Image != "placed" {
+			continue
+		}
+		if len(s.Ports) != 1 || !strings.HasSuffix(s.Ports[0], s.Environment["PLACED_ADMIN_LISTEN"]) {
+			t.Errorf("%s publishes %v, want its operators' listener", name, s.Ports)
+		}
+		if !slices.Contains(s.Volumes, "backups:"+s.Environment["PLACED_BACKUP_TO"]) {
+			t.Errorf("%s does not back up into the volume \"backups\"", name)
+		}
 	}
 }
 

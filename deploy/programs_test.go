@@ -48,18 +48,38 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// TestComposeCache applies the compose file's sed command to nginx's configuration, which must then list the three nodes.
-func TestComposeCache(t *testing.T) {
-	expression := regexp.MustCompile(`sed '([^']+)'`).FindStringSubmatch(readFile(t, "compose.yaml"))
+// TestComposeBalancer applies the compose file's sed command to the shipped haproxy.cfg. HAProxy must accept the
+// result, and find each node at an address that survives the node's restart.
+func TestComposeBalancer(t *testing.T) {
+	expression := regexp.MustCompile(`sed -E '([^']+)'`).FindStringSubmatch(readFile(t, "compose.yaml"))
 	if expression == nil {
 		t.Fatal("no sed in compose.yaml")
 	}
-	out, err := exec.CommandContext(t.Context(), "sed", expression[1], "../docs/cache/nginx.conf").Output()
+	config, err := exec.CommandContext(t.Context(), "sed", "-E", expression[1], "../docs/proxy/haproxy.cfg").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(out), "\tserver placed-1:8080; server placed-2:8080; server placed-3:8080;\n") || strings.Contains(string(out), "\tserver 127.0.0.1") {
-		t.Errorf("nginx's upstreams are not the three nodes:\n%s", out)
+	haproxy, err := exec.LookPath("haproxy")
+	if err != nil {
+		haproxy = "/usr/sbin/haproxy" // Debian has that folder only in root's PATH
+	}
+	check := exec.CommandContext(t.Context(), haproxy, "-c", "-f", testfile.Temp(t, "haproxy.cfg", string(config)))
+	if out, err := check.CombinedOutput(); err != nil {
+		t.Errorf("haproxy -c: %v\n%s", err, out)
+	}
+
+	var file struct{ Services map[string]service }
+	parseYAML(t, "compose.yaml", &file)
+	for name, s := range file.Services {
+		if s.Image != "placed" {
+			continue
+		}
+		if strings.Count(string(config), " "+s.addressIn("front")+":8080\n") != 2 {
+			t.Errorf("%s is not in both of HAProxy's lists:\n%s", name, config)
+		}
+		if s.Environment["PLACED_TRUSTED_PROXIES"] != file.Services["balancer"].addressIn("front")+"/32" {
+			t.Errorf("%s must trust only the balancer", name)
+		}
 	}
 }
 

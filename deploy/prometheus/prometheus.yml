@@ -1,5 +1,6 @@
 # Prometheus for the nodes of compose.yaml. It reads /metrics on the operators' listener with the metrics token, which grants nothing
-# else. Without compose, copy the token from the file metrics-token in the node's data directory.
+# else. It sends one token to all nodes, so give them the same PLACED_METRICS_TOKEN. Without that variable, a node keeps
+# a token of its own in the file metrics-token in its data directory.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
