@@ -1,5 +1,5 @@
-// Package deploy holds the deployment files: compose and unit files, alert rules and a dashboard. Its tests check that
-// every metric, flag and variable in them exists, and that every alert is documented.
+// Package deploy holds the deployment files: for compose, Kubernetes and systemd, alert rules and a dashboard.
+// Its tests check that every metric, flag and variable in them exists, and that every alert is documented.
 package deploy
 
 import (
@@ -148,15 +148,18 @@ func help(t *testing.T) string {
 // fromEnvironment lists the secrets, which have no flags.
 var fromEnvironment = []string{"PLACED_SESSION_KEY", "PLACED_ADMIN_TOKEN", "PLACED_METRICS_TOKEN", "PLACED_JWT_SECRET", "PLACED_CASSANDRA_PASSWORD"}
 
-// TestFlagsExist: placed serve knows every flag and variable of the container, compose and unit files.
+// TestFlagsExist: placed serve knows every flag and variable of the container, compose, Kubernetes and unit files.
 func TestFlagsExist(t *testing.T) {
 	text := help(t)
 	flag := regexp.MustCompile(`--[a-z0-9-]+`)
 	known := flag.FindAllString(text, -1)
 	variables := append(regexp.MustCompile(`PLACED_[A-Z0-9_]+`).FindAllString(text, -1), fromEnvironment...)
-	serving := regexp.MustCompile(`(?m)(?:\[serve|placed serve)[^\]\n]*`)
+	serving := regexp.MustCompile(`(?m)(?:\[serve|placed serve|^ +- )[^\]\n]*`)
 	seen := 0
-	for _, path := range []string{"../Dockerfile", "compose.yaml", "systemd/placed.service", "secrets"} {
+	for _, path := range []string{
+		"../Dockerfile", "compose.yaml", "systemd/placed.service", "secrets",
+		"kubernetes/statefulset.yaml", "kubernetes/settings.env",
+	} {
 		file := readFile(t, path)
 		for _, line := range serving.FindAllString(file, -1) {
 			for _, f := range flag.FindAllString(line, -1) {
