@@ -30,6 +30,7 @@ var scenariosByPart = map[string][]scenario{
 	"network":    slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
 	"cassandra":  storeScenarios,
 	"upgrades":   upgradeScenarios,
+	"kubernetes": kubernetesScenarios,
 	"table":      quickCells(),
 	"table-ring": ringCells(),
 }

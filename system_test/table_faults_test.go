@@ -30,7 +30,7 @@ const (
 )
 
 // repeat calls step again and again in the background, until stop is called.
-func (s *site) repeat(step func(ctx context.Context)) (stop func()) {
+func (tr *trial) repeat(step func(ctx context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -42,7 +42,7 @@ func (s *site) repeat(step func(ctx context.Context)) (stop func()) {
 		cancel()
 		running.Wait()
 	}
-	s.t.Cleanup(stop)
+	tr.t.Cleanup(stop)
 	return stop
 }
 

@@ -171,12 +171,12 @@ func runWithoutStore(tr *trial) {
 	s.finish()
 }
 
-func (s *site) checkNobodyBlamed() {
-	for _, n := range s.cluster.running() {
-		report, err := n.admin().Cluster(s.t.Context())
-		s.must(err)
+func (tr *trial) checkNobodyBlamed() {
+	for _, n := range tr.cluster.running() {
+		report, err := n.admin().Cluster(tr.t.Context())
+		tr.must(err)
 		if len(report.Faults) > 0 {
-			s.storm.violated("I10", "no machine is faulty, but %s says: %v", n.url, report.Faults)
+			tr.storm.violated("I10", "no machine is faulty, but %s says: %v", n.url, report.Faults)
 		}
 	}
 }

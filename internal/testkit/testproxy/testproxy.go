@@ -38,7 +38,13 @@ type Proxy struct {
 // New starts a proxy on a free port of 127.0.0.1, until the test ends.
 func New(t testing.TB, target string) *Proxy {
 	t.Helper()
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
+	return NewAt(t, "127.0.0.1", target)
+}
+
+// NewAt is like New, but listens on another IPv4 address of this machine.
+func NewAt(t testing.TB, host, target string) *Proxy {
+	t.Helper()
+	l, err := net.Listen("tcp4", net.JoinHostPort(host, "0"))
 	if err != nil {
 		t.Fatal(err)
 	}
