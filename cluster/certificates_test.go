@@ -79,7 +79,7 @@ func TestRenewalWithTheSameKey(t *testing.T) {
 	})
 }
 
-// TestChangeOfAuthority follows the three steps of docs/cluster.md, one node after the other.
+// TestChangeOfAuthority follows the three steps of docs/cluster-reference.md, one node after the other.
 func TestChangeOfAuthority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old, next := testcert.New(t, "", 1), testcert.New(t, "", 2)

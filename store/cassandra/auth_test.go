@@ -72,7 +72,7 @@ func newRole(t *testing.T, admin Config, grants ...string) Config {
 	return role
 }
 
-// TestDocumentedGrantsCreateTheSchema: the grants in docs/cluster.md are enough for --create-schema, with and without a keyspace.
+// TestDocumentedGrantsCreateTheSchema: the grants in docs/cluster-reference.md are enough for --create-schema, with and without a keyspace.
 func TestDocumentedGrantsCreateTheSchema(t *testing.T) {
 	admin, _ := strictSchema(t)
 	mustExec(t, rawSession(t, admin), "DROP TABLE snapshots")

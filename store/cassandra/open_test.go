@@ -114,7 +114,7 @@ func TestSerialConsistencyMustMatch(t *testing.T) {
 	}
 	mustOpen(t, local) // the first node to connect decides
 	refused(all, "LOCAL_SERIAL")
-	mustExecCAS(t, session, "UPDATE board SET serial_consistency = 'SERIAL' WHERE id = 'board' IF EXISTS") // as docs/cluster.md says
+	mustExecCAS(t, session, "UPDATE board SET serial_consistency = 'SERIAL' WHERE id = 'board' IF EXISTS") // as docs/cluster-reference.md says
 	refused(local, "SERIAL")
 	if m, err := mustOpen(t, all).Meta(t.Context()); err != nil || m.Epoch != 1 {
 		t.Errorf("the board afterwards: %+v, %v", m, err)

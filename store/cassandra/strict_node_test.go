@@ -65,7 +65,7 @@ func removeStrictNode() (err error) {
 }
 
 // strictSchema creates a keyspace on the strict node. It returns the settings of the administrator, and those of a user with the grants
-// of docs/cluster.md.
+// of docs/cluster-reference.md.
 func strictSchema(t *testing.T) (admin, user Config) {
 	t.Helper()
 	strictNode.once.Do(func() { startStrictNode(t) })

@@ -21,7 +21,7 @@ import (
 
 var eventually = testwait.Within(time.Minute)
 
-// TestGossipKeysReloadOnSIGHUP rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster.md.
+// TestGossipKeysReloadOnSIGHUP rotates the gossip key of two nodes by SIGHUP, in the three steps of docs/cluster-reference.md.
 // They stay connected, and end up with only the new key. A file without keys changes nothing.
 func TestGossipKeysReloadOnSIGHUP(t *testing.T) {
 	dir, core := t.TempDir(), mem.NewData()
