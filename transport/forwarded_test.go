@@ -3,11 +3,13 @@ package transport
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
@@ -155,6 +157,13 @@ func TestLocalProxyWarning(t *testing.T) {
 		"a trusted proxy that sends all headers": {trusted, func(h *harness) {
 			h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: https")
 			h.do("GET", "/", "", "Host: localhost", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: http")
+		}, false},
+		"the health check of HAProxy, which names no host": {trusted, func(h *harness) {
+			conn := testport.Dial(h.t, strings.TrimPrefix(h.url, "http://"))
+			_, _ = io.WriteString(conn, "GET /livez HTTP/1.0\r\n\r\n")
+			if answer, err := io.ReadAll(conn); !strings.Contains(string(answer), " 200 ") {
+				h.t.Errorf("got %q, %v", answer, err)
+			}
 		}, false},
 		"an exempt office behind a trusted proxy": {
 			func(cfg *Config) { trusted(cfg); cfg.Unlimited = prefixes("192.0.2.0/24") },

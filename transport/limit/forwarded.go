@@ -137,6 +137,9 @@ func hasProxyHeader(r *http.Request) bool {
 // namesOtherHost reports whether a local request names another host or port than the listener's.
 // That reveals a local proxy.
 func namesOtherHost(r *http.Request, client *Conn) bool {
+	if r.Host == "" {
+		return false // HAProxy's health checks name no host, but every browser does
+	}
 	host, port, err := net.SplitHostPort(r.Host)
 	if err != nil {
 		host, port = strings.Trim(r.Host, "[]"), ""
