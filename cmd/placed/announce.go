@@ -120,7 +120,11 @@ func (c *serveCommand) announceAdmin(s *terminal.Streams, scheme string, listene
 	if address.Addr().IsUnspecified() || strings.HasPrefix(c.AdminListen, "localhost:") {
 		example.Admin = fmt.Sprintf("http://localhost:%d", address.Port())
 	}
-	fmt.Fprintf(s.Out, "  operators  %s   (%s; token in %s)\n", url, example.CommandLine("status"), filepath.Join(c.DataDir, datadir.AdminTokenFile))
+	tokenSource := "PLACED_ADMIN_TOKEN"
+	if os.Getenv(tokenSource) == "" {
+		tokenSource = filepath.Join(c.DataDir, datadir.AdminTokenFile)
+	}
+	fmt.Fprintf(s.Out, "  operators  %s   (%s; token in %s)\n", url, example.CommandLine("status"), tokenSource)
 }
 
 // warnIgnoredFlags warns about flags that have no effect because the board already exists. It ignores flags at their default value.

@@ -23,3 +23,17 @@ func TestTipsEndWhenTheBoardHasAHost(t *testing.T) {
 		t.Errorf("a board with a host printed:\n%s", out)
 	}
 }
+
+// TestStartSaysWhereTheTokenIs fails if an operator is sent to a file that does not exist.
+func TestStartSaysWhereTheTokenIs(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "data")
+	for _, c := range []struct{ variable, want string }{
+		{"", filepath.Join(dir, "admin-token")},
+		{strings.Repeat("t", 32), "PLACED_ADMIN_TOKEN"},
+	} {
+		t.Setenv("PLACED_ADMIN_TOKEN", c.variable)
+		s := serveOpen(t, dir)
+		s.stop()
+		wantContains(t, s.stdout.String(), "token in "+c.want)
+	}
+}
