@@ -193,7 +193,7 @@ func (k *kubernetes) awaitCleanStatus() {
 			k.cluster.awaitMembers(n, clusterNodes)
 			s := n.status() // its warnings include the faults
 			if !s.Readiness.Ready || len(s.Warnings) > 0 || s.Backup == nil || !s.Backup.Copied {
-				return fmt.Sprintf("%s reports %q, %q and the backup %+v", n.url, s.Readiness.Reasons, s.Warnings, s.Backup)
+				return fmt.Sprintf("%s reports %q, %q, backup %+v", n.url, s.Readiness.Reasons, s.Warnings, s.Backup)
 			}
 		}
 		return ""

@@ -1,4 +1,4 @@
-# Three nodes of placed on your own Cassandra. docs/kubernetes.md has the steps, and shows how to create the two secrets.
+# Three nodes of placed on your own Cassandra. docs/kubernetes.md has the steps, also for the two secrets.
 # Enter your image here and your settings in settings.env. Then run: kubectl apply -k deploy/kubernetes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
