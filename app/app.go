@@ -73,6 +73,7 @@ type Services struct {
 	Archive    *site.Library
 	Warnings   *Warnings
 	Delays     *RegionDelays
+	Traffic    *Traffic
 
 	// Workers runs their background work. Close also stops the workers that callers add.
 	Workers *worker.Group
@@ -114,6 +115,8 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards
 		s.Workers.Start(s.Delays.worker(cfg.Reader.RunsJobs))
 	}
+	s.Traffic = newTraffic(&cfg)
+	s.Workers.Start(s.Traffic.worker())
 	s.Moderation = s.newModeration(&cfg)
 	s.Workers.Start(s.Moderation.Worker())
 	return s, nil

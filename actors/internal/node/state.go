@@ -42,6 +42,7 @@ type State struct {
 	Online              Online
 	Observers           Observers
 	Delays              RecentDelays
+	Answers             Answers
 
 	Draining      atomic.Bool // the node is about to stop
 	StoreLogLimit LogLimiter  // for StoreFailed

@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/internal/traffic"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -54,6 +55,9 @@ func (r *Reader) ShareWatchers(own func() int) { r.peers.ShareWatchers(own) }
 
 // OtherWatchers returns the sum of the other nodes' shares.
 func (r *Reader) OtherWatchers() int { return r.peers.OtherWatchers() }
+
+// TakeTraffic returns the answers to this node's clients since its last call.
+func (r *Reader) TakeTraffic() traffic.Counts { return r.node.Answers.Take() }
 
 // BlockDelays returns how the blocks have kept up with this node's shards lately. The caller may change the result.
 func (r *Reader) BlockDelays() user.BlockDelays {

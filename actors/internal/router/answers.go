@@ -48,9 +48,12 @@ func (r *Router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 
 // toLocalSession delivers an answer to a session or a waiting request of this node.
 func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessage) {
-	if m, ok := message.(feed.Answered); ok && r.node.Network != nil {
-		m.Outcome = r.remote.answered(to, m.Outcome)
-		message = m
+	if m, ok := message.(feed.Answered); ok {
+		if r.node.Network != nil {
+			m.Outcome = r.remote.answered(to, m.Outcome)
+			message = m
+		}
+		r.node.Answers.Count(r.node.MonoMs(), to, &m.Outcome)
 	}
 	if to&waiterBit == 0 {
 		r.ToSubscriber(r.SubscriberOf(to), message)
@@ -82,7 +85,7 @@ func (r *Router) addWaiter(w waiter) user.SessionRef {
 
 func (r *Router) removeWaiter(ref user.SessionRef) {
 	r.waiters.Delete(ref.Session)
-	r.remote.forget(ref.Session)
+	r.ForgetSession(ref.Session)
 }
 
 // addExpiringWaiter is addWaiter for callers that cannot wait. It removes the waiter after remoteRequestTimeout.
@@ -103,7 +106,10 @@ func (r *Router) answerWaiter(to user.SessionRef, answer func(waiter)) {
 }
 
 // ForgetSession drops what the router knows of a session that has ended.
-func (r *Router) ForgetSession(id wire.SessionID) { r.remote.forget(id) }
+func (r *Router) ForgetSession(id wire.SessionID) {
+	r.remote.forget(id)
+	r.node.Answers.Forget(r.node.MonoMs(), id)
+}
 
 // AwaitOutcome calls send with an address for the answer, and waits until a user actor answers there or ctx ends.
 func (r *Router) AwaitOutcome(ctx context.Context, send func(replyTo user.SessionRef)) (board.PlaceOutcome, error) {

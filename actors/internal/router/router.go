@@ -60,6 +60,7 @@ func New(n *node.State) *Router {
 
 // Place sends a placement to the node that owns the user's shard.
 func (r *Router) Place(m user.PlaceTile) {
+	r.node.Answers.Expect(r.node.MonoMs(), m.ReplyTo.Session, m.Request.Nonce)
 	addressed := user.Addressed{User: m.Request.User, Message: m}
 	shard := addressed.User.Shard()
 	owner := r.Ownership.ShardOwner(shard)

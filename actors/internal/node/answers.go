@@ -1,0 +1,83 @@
+package node
+
+import (
+	"sync"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/traffic"
+	"github.com/placed-board/placed/wire"
+)
+
+// Answers counts and times the answers to the placements of this node's clients. Its methods take the monotonic time.
+// It is striped by session to reduce lock contention.
+type Answers [64]answerStripe
+
+type answerStripe struct {
+	mu      sync.Mutex                          // guards the fields below
+	waiting map[wire.SessionID]waitingPlacement // the newest of each session or HTTP request
+	counts  traffic.Counts
+}
+
+type waitingPlacement struct {
+	nonce   uint64
+	sinceMs int64
+}
+
+func (a *Answers) stripe(id wire.SessionID) *answerStripe { return &a[id%wire.SessionID(len(a))] }
+
+// Expect starts timing a placement. A retry does not restart the time.
+func (a *Answers) Expect(monoMs int64, id wire.SessionID, nonce uint64) {
+	s := a.stripe(id)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.waiting == nil {
+		s.waiting = map[wire.SessionID]waitingPlacement{}
+	}
+	if earlier, found := s.waiting[id]; !found || earlier.nonce != nonce {
+		s.waiting[id] = waitingPlacement{nonce, monoMs}
+	}
+}
+
+// Count counts an answer.
+func (a *Answers) Count(monoMs int64, id wire.SessionID, outcome *board.PlaceOutcome) {
+	s := a.stripe(id)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch outcome.Verdict {
+	case board.VerdictAccepted:
+		s.counts.Accepted++
+	case board.VerdictRefused:
+		s.counts.Refused++
+	}
+	if s.waiting[id].nonce == outcome.Nonce {
+		s.endWait(monoMs, id)
+	}
+}
+
+// Forget drops a session or request that has ended. If it got no answer, its waiting time still counts.
+func (a *Answers) Forget(monoMs int64, id wire.SessionID) {
+	s := a.stripe(id)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.endWait(monoMs, id)
+}
+
+func (s *answerStripe) endWait(monoMs int64, id wire.SessionID) {
+	if placement, found := s.waiting[id]; found {
+		s.counts.Timed++
+		s.counts.WaitedMs += float64(monoMs - placement.sinceMs)
+		delete(s.waiting, id)
+	}
+}
+
+// Take returns the counts since its last call.
+func (a *Answers) Take() (sum traffic.Counts) {
+	for i := range a {
+		s := &a[i]
+		s.mu.Lock()
+		sum = sum.Plus(s.counts)
+		s.counts = traffic.Counts{}
+		s.mu.Unlock()
+	}
+	return sum
+}
