@@ -48,6 +48,16 @@ func (c *Cluster) Call(ctx context.Context, member, name string, request []byte)
 	return client.Call(ctx, name, request)
 }
 
+// CallOnce is like Call, but opens a connection for this call alone. So it disturbs no other call.
+func (c *Cluster) CallOnce(ctx context.Context, member, name string, request []byte) ([]byte, error) {
+	client, err := NewClient(member, c.config.TLS)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	return client.Call(ctx, name, request)
+}
+
 func (c *Cluster) clientOf(member string) (*Client, error) {
 	c.callsMu.Lock()
 	defer c.callsMu.Unlock()

@@ -2304,11 +2304,57 @@ paths:
     get:
       tags: [operators]
       operationId: adminGetRegionMap
-      summary: A live map of the regions, for a browser
-      description: This route also takes the admin token as the password of HTTP Basic authentication, with any user name.
+      summary: The operators' page, a live map of the regions
+      description: >-
+        This route and those below it also take the admin token as the password of HTTP Basic authentication, with any
+        user name.
       security: [{admin: []}]
       responses:
-        "200": {description: A page that reloads itself., content: {text/html: {}}}
+        "200": {description: The page., content: {text/html: {}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/regions/map/state:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetMapState
+      summary: What the operators' page shows
+      security: [{admin: []}]
+      responses:
+        "200":
+          description: The state.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/MapState"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/regions/map/board.png:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetMapPicture
+      summary: A picture of the whole board, scaled down like the overview
+      security: [{admin: []}]
+      responses:
+        "200": {description: The picture., content: {image/png: {schema: {$ref: "#/components/schemas/Bytes"}}}}
+        "304": {description: The picture has not changed.}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/regions/map/actions:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostMapAction
+      summary: Change the region size, or drain any node
+      security: [{admin: []}]
+      parameters:
+        - name: Placed-Page
+          in: header
+          required: true
+          description: Any value. A request without it, or from another site, gets 403.
+          schema: {type: string}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/MapAction"}}
+      responses:
+        "204": {description: "The size is stored, or the drain has started."}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/regions:
     servers: [{url: "http://localhost:8081"}]
@@ -4521,6 +4567,52 @@ components:
         blocks: {$ref: "#/components/schemas/Count"}
         users: {$ref: "#/components/schemas/Count"}
         settings_version: {$ref: "#/components/schemas/Count"}
+    MapAction:
+      type: object
+      required: [action]
+      additionalProperties: false
+      properties:
+        action: {type: string, enum: [resize, drain]}
+        size: {type: integer, description: "For resize: the side of a region in tiles, a multiple of 100."}
+        node: {type: string, description: "For drain: the address of a member."}
+    MapState:
+      type: object
+      required: [cluster, regions]
+      additionalProperties: false
+      properties:
+        cluster: {$ref: "#/components/schemas/ClusterReport"}
+        regions: {$ref: "#/components/schemas/MapRegions"}
+        traffic:
+          type: array
+          description: The last three minutes, oldest first. Seconds without a jobs node are missing.
+          items: {$ref: "#/components/schemas/TrafficSample"}
+    MapRegions:
+      type: object
+      description: The figures of RegionReport as lists, each with all regions row by row.
+      required: [width, height, size, advice, addresses, owner, per_second, wait_ms, refused_per_second]
+      additionalProperties: false
+      properties:
+        width: {type: integer, description: Of the board.}
+        height: {type: integer, description: Of the board.}
+        size: {type: integer, description: The side of a region in tiles.}
+        advice: {type: string, description: "One of idle, fine, overloaded, large and blocks."}
+        addresses: {type: array, items: {type: string}, description: Of the owners. An empty one stands for nobody.}
+        owner: {type: array, items: {type: integer}, description: Indexes into addresses.}
+        per_second: {type: array, items: {type: number}}
+        wait_ms: {type: array, items: {type: number}}
+        refused_per_second: {type: array, items: {type: number}}
+        slow: {type: array, items: {type: integer}, description: The indexes of the regions that do not keep up.}
+    TrafficSample:
+      type: object
+      description: The answers of all nodes to placements, in one second.
+      required: [age_ms, accepted, refused, timed, waited_ms]
+      additionalProperties: false
+      properties:
+        age_ms: {type: integer, format: int64}
+        accepted: {type: number}
+        refused: {type: number}
+        timed: {type: number, description: The placements that got their first answer.}
+        waited_ms: {type: number, description: The sum of their waiting times.}
     RegionReport:
       type: object
       required: [col, row, rect, owner, placements, per_second]

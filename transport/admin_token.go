@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/placed-board/placed/transport/admin/operate"
+	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/internal/sniff"
 	"github.com/placed-board/placed/transport/limit"
@@ -51,11 +51,11 @@ func equalSecret(given, secret string) bool {
 
 // operatorToken returns the token in a request to the admin listener, or "".
 //
-// The map of regions also takes the token as a password, because a browser can ask for that.
+// The routes of the operators' page also take the token as a password, because a browser can ask for that.
 // No other route does: a browser repeats a password by itself, even for a form of another site.
 func operatorToken(r *http.Request) string {
 	_, password, hasPassword := r.BasicAuth()
-	if hasPassword && r.URL.Path == operate.RegionMapPath {
+	if hasPassword && mappage.HasPath(r.URL.Path) {
 		return password
 	}
 	token, _ := auth.CutBearer(r.Header.Get("Authorization"))
@@ -80,7 +80,7 @@ func (t *adminToken) check(w http.ResponseWriter, r *http.Request) error {
 		t.warnIfUnencrypted(r)
 		return nil
 	}
-	if r.URL.Path == operate.RegionMapPath {
+	if mappage.HasPath(r.URL.Path) {
 		w.Header().Set("WWW-Authenticate", `Basic realm="Any name, and the admin token as the password"`)
 	}
 	wait, tooMany := t.recordWrong(r, "a request to the operators' listener without the right token")

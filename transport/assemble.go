@@ -35,6 +35,7 @@ func (s *Server) assemble() error {
 	}
 	s.assemblePlaying()
 	s.assembleAdmin()
+	s.assembleMapPage()
 	set.Add(statusMetrics{s})
 	if err := set.Err(); err != nil {
 		return fmt.Errorf("transport: register metrics: %w", err)

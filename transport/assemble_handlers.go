@@ -1,9 +1,12 @@
 package transport
 
 import (
+	"net/http"
+
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
@@ -214,4 +217,24 @@ func (s *Server) assembleAdmin() {
 		AddDelays:      deps.AddDelays,
 		Memory:         cfg.Memory,
 	})
+}
+
+// assembleMapPage builds the operators' page.
+func (s *Server) assembleMapPage() {
+	cfg, deps := &s.cfg, &s.deps
+	s.mapPage = &mappage.API{
+		Web:         cfg.Web,
+		Info:        completeClusterInfo{deps.ClusterInfo, s},
+		Settings:    deps.Board.Settings,
+		Versions:    deps.Admin,
+		Upgrade:     deps.Names.Level.Report,
+		Timeout:     cfg.QueryTimeout,
+		Log:         s.log,
+		AddDelays:   deps.AddDelays,
+		Traffic:     deps.Traffic,
+		DrainMember: deps.DrainMember,
+		Picture: func(w http.ResponseWriter, r *http.Request) error {
+			return s.liveboard.GetSmallPicture(&privateWriter{ResponseWriter: w}, r) // the board may be private
+		},
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/internal/traffic"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
@@ -99,6 +100,10 @@ type Deps struct {
 	Listen func(address string) (net.Listener, error)
 	// Drain asks the process to drain and exit, and must not block. Without it, requests to drain are refused.
 	Drain func()
+	// DrainMember asks any member of the cluster to drain and exit. Without it, the operators' page cannot drain.
+	DrainMember func(ctx context.Context, address string) error
+	// Traffic returns the last minutes of all nodes' answers to placements, oldest first.
+	Traffic func() []traffic.Sample
 	// AddDelays fills in the waiting times and refusals of regions.
 	AddDelays func(context.Context, []board.RegionReport)
 	// Warnings returns this node's warnings, apart from those of the server itself.

@@ -180,6 +180,7 @@ func (s *Server) newAdminMux() *route.Mux {
 	mux.Add(api, s.adminAPI.Routes()...)
 	mux.Add(api, s.staffRoutes()...)
 	mux.Add(route.Mount{Identify: s.adminToken.identify}, s.operatorRoutes()...)
+	mux.Add(route.Mount{Identify: s.adminToken.identify}, s.mapPage.Routes()...)
 	mux.Add(route.Mount{}, s.healthRoutes()...)
 	mux.Add(route.Mount{}, s.metricsRoute(route.Stranger)) // no role, because the metrics token is enough
 	return mux

@@ -167,6 +167,9 @@ var scenarios = []scenario{
 	{operator, "POST /upgrade/finish", "{}", 200},
 	{operator, "GET /regions", "", 200},
 	{operator, "GET /regions/map", "", 200},
+	{operator, "GET /regions/map/state", "", 200},
+	{operator, "GET /regions/map/board.png", "", 200},
+	{operator, "POST /regions/map/actions", `{"action":"resize","size":200}`, 403}, // it lacks the page's header
 	{operator, "POST /verify", "", 200},
 	{operator, "POST /refresh", "", 204},
 	{operator, "POST /reset", `{"epoch":"{epoch}"}`, 202},

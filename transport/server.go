@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/directory"
@@ -68,6 +69,7 @@ type Server struct {
 	// The handlers. routes.go says which routes they serve.
 	about     *about.API
 	adminAPI  *admin.API
+	mapPage   *mappage.API
 	atlas     *atlas.API
 	directory *directory.API
 	events    *eventStream

@@ -24,7 +24,9 @@ func scripts(t *testing.T) []string {
 
 // TestImportsGoDown keeps the DOM out of the worker, and the features out of the first load. A folder imports only those before it.
 func TestImportsGoDown(t *testing.T) {
-	layers := []string{"src/protocol", "src/engine", "src/page/base", "src/page/board", "src/page", "src/features"}
+	layers := []string{
+		"src/protocol", "src/engine", "src/page/base", "src/page/board", "src/page", "src/features", "src/operators",
+	}
 	layerOf := func(name string) int {
 		return slices.IndexFunc(layers, func(layer string) bool { return strings.HasPrefix(name, layer+"/") })
 	}

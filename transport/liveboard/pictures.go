@@ -50,6 +50,15 @@ func (a *API) GetOverview(w http.ResponseWriter, r *http.Request) error {
 	return a.serveWholeBoard(w, r, &a.overview, picture.OverviewPixelsMax)
 }
 
+// GetSmallPicture answers with a picture of the overview's size. On a small board, it is newer than the overview.
+func (a *API) GetSmallPicture(w http.ResponseWriter, r *http.Request) error {
+	settings := a.deps.Settings()
+	if settings.Width*settings.Height > picture.OverviewPixelsMax {
+		return a.GetOverview(w, r)
+	}
+	return a.serveWholeBoard(w, r, &a.png, picture.PixelsMax)
+}
+
 // serveWholeBoard answers with a picture of the whole board. Many clients ask for it, so it has a cache of its own.
 func (a *API) serveWholeBoard(w http.ResponseWriter, r *http.Request, cache *renderCache, pixelsMax int) error {
 	settings := a.deps.Settings().Settings

@@ -84,6 +84,10 @@ func bundle(assets string) error {
 		{"src/service-worker.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
 		{"src/reload.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "reload.js")},
 		{"style.css", "--outfile=" + filepath.Join(assets, "app.css")},
+		{
+			"src/operators/index.ts", "src/operators/style.css",
+			"--format=esm", "--outdir=" + filepath.Join(assets, "operators"),
+		},
 		featureArgs,
 	} {
 		if err := esbuild(append(args, common...)); err != nil {

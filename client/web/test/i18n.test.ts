@@ -42,6 +42,7 @@ test("every language has every text, with the same placeholders and all its plur
   const problems = Object.fromEntries(Object.entries(de).filter(([key]) => key.startsWith("problem.")));
   assertComplete({ ...tables, en: { ...en, ...problems } });
   for (const feature of readdirSync("src/features")) assertComplete(JSON.parse(readFileSync(`src/features/${feature}/texts.json`, "utf8")));
+  assertComplete(JSON.parse(readFileSync("src/operators/texts.json", "utf8")));
 });
 
 test("translations use plural forms and number formats, and fall back to English", () => {

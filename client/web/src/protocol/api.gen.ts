@@ -1040,6 +1040,48 @@ export type NodeReport = {
     readonly users: Count;
     readonly settings_version: Count;
 };
+export type MapAction = {
+    /** @enum {string} */
+    readonly action: "resize" | "drain";
+    /** @description For resize: the side of a region in tiles, a multiple of 100. */
+    readonly size?: number;
+    /** @description For drain: the address of a member. */
+    readonly node?: string;
+};
+export type MapState = {
+    readonly cluster: ClusterReport;
+    readonly regions: MapRegions;
+    /** @description The last three minutes, oldest first. Seconds without a jobs node are missing. */
+    readonly traffic?: readonly TrafficSample[];
+};
+export type MapRegions = {
+    /** @description Of the board. */
+    readonly width: number;
+    /** @description Of the board. */
+    readonly height: number;
+    /** @description The side of a region in tiles. */
+    readonly size: number;
+    /** @description One of idle, fine, overloaded, large and blocks. */
+    readonly advice: string;
+    /** @description Of the owners. An empty one stands for nobody. */
+    readonly addresses: readonly string[];
+    /** @description Indexes into addresses. */
+    readonly owner: readonly number[];
+    readonly per_second: readonly number[];
+    readonly wait_ms: readonly number[];
+    readonly refused_per_second: readonly number[];
+    /** @description The indexes of the regions that do not keep up. */
+    readonly slow?: readonly number[];
+};
+export type TrafficSample = {
+    readonly age_ms: number;
+    readonly accepted: number;
+    readonly refused: number;
+    /** @description The placements that got their first answer. */
+    readonly timed: number;
+    /** @description The sum of their waiting times. */
+    readonly waited_ms: number;
+};
 export type RegionReport = {
     readonly col: Count;
     readonly row: Count;

@@ -27,6 +27,7 @@ func (n *Node) openServices(ctx context.Context) (err error) {
 	}
 	if n.member != nil {
 		config.Cluster, config.Gate = n.member.Cluster, n.member.Gate()
+		n.member.Handle(callDrain, n.handleDrain)
 	}
 	n.services, err = app.Open(ctx, config)
 	if err != nil {
@@ -51,7 +52,7 @@ func (n *Node) serverDeps() transport.Deps {
 
 		Maintenance: n, ParsePalette: parse.Palette, LegacyAPI: n.legacyAPI,
 		Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.config.Memory),
-		Drain:    func() { n.stop(nil) },
+		Drain:    func() { n.stop(nil) }, DrainMember: n.drainMember, Traffic: services.Traffic.History,
 
 		Warnings: n.warnings, OtherWarnings: services.Warnings.OfOthers, Backup: n.backupStatus,
 		LocalFaults: n.localFaults, OtherFaults: services.Warnings.FaultsOfOthers,

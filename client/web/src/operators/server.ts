@@ -1,0 +1,85 @@
+// The page's requests. All go to paths below the page's own, and all have a time limit.
+
+import { abortAfter } from "../engine/timeout.ts";
+import { t } from "../page/base/i18n.ts";
+import type { MapAction } from "../protocol/api.gen.ts";
+
+/** The time between two polls of a route. */
+const POLL_MS = 1000;
+/** The pause after a refused token. Each request would make the browser ask for the password again. */
+const DENIED_PAUSE_MS = 30_000;
+/** A poll that takes longer has failed. */
+export const POLL_TIMEOUT_MS = 4000;
+/** An action that takes longer has an unknown outcome. The picture gets as long, because it may be large. */
+export const SLOW_TIMEOUT_MS = 20_000;
+
+/** One process of placed demo. Its address is "" while it starts. */
+export interface DemoNode {
+  readonly number: number;
+  readonly address: string;
+  readonly state: "starting" | "running" | "frozen" | "killed" | "stopped";
+}
+
+/** What placed demo says about itself. */
+export interface Demo {
+  readonly store: "temporary" | "cassandra";
+  readonly player_url: string;
+  readonly nodes_max: number;
+  readonly nodes: readonly DemoNode[];
+  readonly tiles: Readonly<{ accepted: number; lost: number; extra: number; waiting: number; current: boolean }>;
+}
+
+export type DemoAction = { action: "kill" | "freeze" | "resume"; number: number } | { action: "add" };
+
+/** How the newest poll of a route has ended. */
+export type Contact = "connecting" | "live" | "lost" | "denied";
+
+/** A relative URL would inherit a password from the page's address, and fetch refuses such a URL. */
+const urlOf = (route: string) => `${location.origin}${location.pathname}/${route}`;
+
+/** Fetches a route for ever, while the page is visible. It calls read for a success, and report after each attempt. */
+export async function poll(
+  route: string,
+  timeoutMs: number,
+  read: (response: Response) => Promise<void>,
+  report?: (contact: Contact) => void,
+): Promise<never> {
+  for (;;) {
+    if (document.hidden) {
+      report?.("connecting");
+      await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+    }
+    const contact = await fetchOnce(route, timeoutMs, read);
+    report?.(contact);
+    await new Promise((resolve) => setTimeout(resolve, contact === "denied" ? DENIED_PAUSE_MS : POLL_MS));
+  }
+}
+
+async function fetchOnce(route: string, timeoutMs: number, read: (r: Response) => Promise<void>): Promise<Contact> {
+  try {
+    const response = await fetch(urlOf(route), { signal: abortAfter(timeoutMs) });
+    if (!response.ok) return response.status === 401 || response.status === 429 ? "denied" : "lost";
+    await read(response);
+    return "live";
+  } catch {
+    return "lost";
+  }
+}
+
+/** Sends an action. It returns "" for a success, and otherwise what to tell the operator. */
+export async function send(action: MapAction | DemoAction): Promise<string> {
+  const isForNode = action.action === "resize" || action.action === "drain";
+  try {
+    const response = await fetch(urlOf(isForNode ? "actions" : "demo"), {
+      method: "POST",
+      headers: { "Content-Type": "application/json", "Placed-Page": "1" },
+      body: JSON.stringify(action),
+      signal: abortAfter(SLOW_TIMEOUT_MS),
+    });
+    if (response.ok) return "";
+    const problem = (await response.json()) as { title?: string; detail?: string };
+    return t("action.failed", { why: problem.detail || problem.title || response.status });
+  } catch {
+    return t("action.unknown");
+  }
+}
