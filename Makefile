@@ -247,6 +247,10 @@ screenshots: ## take the screenshots of the documentation
 demo-animation: ## record docs/demo.gif from a run of placed demo
 	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags integration,figures -count=1 -run '^TestDemoAnimation$$' ./client/web/e2e
 
+.PHONY: cluster-animation
+cluster-animation: ## record docs/cluster.gif from a run of placed demo --nodes 3
+	TEST_ANIMATION=$(CURDIR)/docs/cluster.gif $(GO) test -tags integration,figures -count=1 -run '^TestClusterAnimation$$' ./client/web/e2e
+
 .PHONY: vuln
 vuln: ## look for known vulnerabilities; VULNDB=file://... for a copy of the Go vulnerability database
 	$(TOOL) govulncheck $(if $(VULNDB),-db $(VULNDB)) ./...

@@ -1,27 +1,16 @@
 // Takes the frames of docs/demo.gif: the page of placed demo, while a troll comes and the host removes the scribble.
 // Run by animation_test.go.
 
-import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { chromium } from "playwright-core";
 import { launchOptions } from "./chromium.mjs";
+import { record } from "./frames.mjs";
 import { adminApi, WAIT } from "./server.mjs";
 
-const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
+const { PLACED_URL } = process.env;
 /** Reduced motion leaves out the fading rings. They would double the file. */
 const SCREEN = { viewport: { width: 1120, height: 720 }, reducedMotion: "reduce" };
 const HOUR_MS = 3_600_000;
-
-let page;
-let frames = 0;
-
-async function record(seconds, framesPerSecond) {
-  for (let i = 0; i < seconds * framesPerSecond; i++) {
-    const path = join(PLACED_ARTIFACTS, `frame-${String(frames++).padStart(4, "0")}.png`);
-    await Promise.all([page.screenshot({ path }), sleep(1000 / framesPerSecond)]);
-  }
-}
 
 /** The troll's names are the only ones that share a network. */
 async function removeTroll() {
@@ -38,14 +27,14 @@ async function removeTroll() {
 test("the demo", async (t) => {
   const browser = await chromium.launch(launchOptions());
   t.after(() => browser.close());
-  page = await (await browser.newContext(SCREEN)).newPage();
+  const page = await (await browser.newContext(SCREEN)).newPage();
   await page.goto(PLACED_URL, WAIT);
   await page.click("#hints .close", WAIT);
   await page.evaluate(() => document.activeElement.blur());
   await page.mouse.move(0, 0);
-  await record(6, 5); // the opening rush
-  while ((await adminApi("reports", "GET")).length === 0) await record(1, 2);
-  await record(20, 2);
+  await record(page, 6, 5); // the opening rush
+  while ((await adminApi("reports", "GET")).length === 0) await record(page, 1, 2);
+  await record(page, 20, 2);
   await removeTroll();
-  await record(8, 2);
+  await record(page, 8, 2);
 });

@@ -17,6 +17,7 @@ import (
 
 const (
 	frameDelay        = 10 // in hundredths of a second
+	clusterFrameDelay = 35
 	posterDelay       = 100
 	animationBytesMax = 1_000_000
 
@@ -28,24 +29,43 @@ const (
 func TestDemoAnimation(t *testing.T) {
 	folder := t.TempDir()
 	runScript(t, startDemo(t, "--troll-after", "14s"), "animation.mjs", folder)
+	shots := readFrames(t, folder)
+	// Previews show only the first frame, so the film begins with the painted board.
+	writeAnimation(t, "demo.gif", slices.Insert(shots, 0, shots[len(shots)-1]), frameDelay)
+}
+
+// TestClusterAnimation records the operators' page while a node of the demo dies.
+// It writes the GIF to TEST_ANIMATION (`make cluster-animation`).
+func TestClusterAnimation(t *testing.T) {
+	folder := t.TempDir()
+	runOnClusterDemo(t, "cluster-animation.mjs", folder)
+	writeAnimation(t, "cluster.gif", readFrames(t, folder), clusterFrameDelay)
+}
+
+// readFrames returns the screenshots that frames.mjs has taken.
+func readFrames(t *testing.T, folder string) (shots []image.Image) {
+	t.Helper()
 	names, err := filepath.Glob(filepath.Join(folder, "frame-*.png"))
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no frames: %v", err)
 	}
-	var shots []image.Image
 	for _, name := range names {
 		shots = append(shots, readPNG(t, name))
 	}
-	// Previews show only the first frame, so the film begins with the painted board.
-	shots = slices.Insert(shots, 0, shots[len(shots)-1])
-	film := gif.GIF{Image: framesOf(shots), Delay: slices.Repeat([]int{frameDelay}, len(shots))}
+	return shots
+}
+
+// writeAnimation writes a GIF to TEST_ANIMATION, or else under its name to the test's artifacts.
+func writeAnimation(t *testing.T, name string, shots []image.Image, delay int) {
+	t.Helper()
+	film := gif.GIF{Image: framesOf(shots), Delay: slices.Repeat([]int{delay}, len(shots))}
 	film.Delay[0] = posterDelay
 
 	var file bytes.Buffer
 	if err := gif.EncodeAll(&file, &film); err != nil || file.Len() > animationBytesMax {
 		t.Fatalf("got %d bytes, %v, want at most %d", file.Len(), err, animationBytesMax)
 	}
-	path := cmp.Or(os.Getenv("TEST_ANIMATION"), filepath.Join(t.ArtifactDir(), "demo.gif"))
+	path := cmp.Or(os.Getenv("TEST_ANIMATION"), filepath.Join(t.ArtifactDir(), name))
 	if err := os.WriteFile(path, file.Bytes(), 0o644); err != nil {
 		t.Fatal(err)
 	}

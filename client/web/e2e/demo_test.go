@@ -25,7 +25,7 @@ func startDemo(t *testing.T, flags ...string) *server {
 	s := newServer(t, cooldown)
 	s.args = []string{"demo"}
 	s.mustStart(t, flags...)
-	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `--data-dir '?(.*?)'? verify\n`)
+	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `--data-dir '?(.*?)'? (?:verify|cluster status)\n`)
 	if err != nil {
 		t.Fatal(err)
 	}

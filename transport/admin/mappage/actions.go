@@ -16,9 +16,9 @@ import (
 // A form cannot send it, and a script of another site would need the permission of CORS.
 const ActionHeader = "Placed-Page"
 
-// CheckSite returns a problem if a browser may have sent an action for another site (CSRF).
+// checkSite returns a problem if a browser may have sent an action for another site (CSRF).
 // The token proves nothing here: a browser repeats the password by itself, and a proxy may add the token.
-func CheckSite(r *http.Request) error {
+func checkSite(r *http.Request) error {
 	if err := http.NewCrossOriginProtection().Check(r); err != nil {
 		return problem.New(problem.Origin, err.Error())
 	}
@@ -36,7 +36,7 @@ type action struct {
 }
 
 func (a *API) postAction(w http.ResponseWriter, r *http.Request) error {
-	if err := CheckSite(r); err != nil {
+	if err := checkSite(r); err != nil {
 		return err
 	}
 	var body action

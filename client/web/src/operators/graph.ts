@@ -17,7 +17,7 @@ export class Graph {
 
   constructor(name: "accepted" | "refused" | "time", figure: Figure) {
     this.figure = figure;
-    const unit = name === "time" ? "ms" : t("graph.rate");
+    const unit = name === "time" ? t("graph.mean") : t("graph.rate");
     const caption = h("figcaption", {}, h("div", {}, t(`graph.${name}`)), this.value, ` ${unit}`);
     this.element = h("figure", { id: `graph-${name}` }, caption, h("div", { class: "plot" }, this.canvas, this.scale));
   }

@@ -6,7 +6,7 @@ import { freshContext } from "./canvas.ts";
 import { isDown, type ClusterNode } from "./nodes.ts";
 import { rectOf } from "./regions.ts";
 
-/** A smaller region gets only a dot. Frames and labels would hide the picture. */
+/** A smaller region gets only a tint. Frames and labels would hide the picture. */
 const FRAME_PX_MIN = 22;
 /** The colours of regions with placements, up to the busiest. The legend in style.css has them too. */
 const LOAD_COLOURS = ["#fff3b0", "#ffd95e", "#ffb03b", "#ff8438", "#ff5c5c"];
@@ -36,16 +36,16 @@ export function drawRegions(canvas: HTMLCanvasElement, scene: Scene): void {
     const loadColour = LOAD_COLOURS[Math.ceil((rate / busiest) * LOAD_COLOURS.length) - 1];
     const colour = (byLoad ? loadColour : owner?.colour) ?? NEUTRAL;
     if (hasFrames) {
-      fill(context, box, colour, byLoad && rate > 0 ? (0.4 * rate) / busiest : 0.1);
-      frame(context, box, colour, 1);
+      fill(context, box, colour, byLoad && rate > 0 ? (0.4 * rate) / busiest : 0.16);
+      frame(context, box, colour, 0.5);
       label(context, box, colour, byLoad ? rateText(rate) : String(owner?.number ?? "?"));
     } else if (!byLoad) {
-      fill(context, { ...box, width: Math.ceil(box.width / 3), height: Math.ceil(box.height / 3) }, colour, 1);
+      fill(context, box, colour, 0.3);
     } else if (rate > 0) {
       fill(context, box, colour, 0.3 + (0.6 * rate) / busiest);
     }
     const isLit = owner !== undefined && !isDown(owner) && (spotlight ?? owner.number) === owner.number;
-    if (!isLit) fill(context, box, INK, 0.7);
+    if (!isLit) fill(context, box, INK, 0.6);
   }
   if (!byLoad) return;
   for (const index of regions.slow ?? []) frame(context, boxOf(regions, index, scale), SLOW, hasFrames ? 3 : 1);

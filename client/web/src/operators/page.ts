@@ -91,7 +91,7 @@ export class Page {
     const nowMs = Date.now();
     const outage = this.outageText();
     const contact = outage === "" ? this.contact : "lost";
-    document.body.dataset["contact"] = contact;
+    document.body.dataset["contact"] = this.status.dataset["state"] = contact;
     setText(this.status, t(`contact.${contact}`));
     const age = state === undefined ? "" : t("outage.since", { time: timeText(this.stateAtMs) });
     setText(this.outage, outage === "" ? "" : `${outage} ${age}`);

@@ -1,0 +1,32 @@
+// Takes the frames of docs/cluster.gif: a node of the demo dies, its regions move, and a new node joins.
+// Run by animation_test.go.
+
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { record } from "./frames.mjs";
+import { text } from "./harness.mjs";
+import { openMap, SMALL_DESKTOP, waitOwners } from "./operators.mjs";
+
+/** How long the players paint before the film begins. That also fills the graphs. */
+const WARM_UP_MS = 185_000;
+const FRAMES_PER_SECOND = 2;
+
+/** Presses a button, and records until the log has shown a text for a while. */
+async function press(page, button, logged) {
+  await page.focus(button);
+  await record(page, 1, FRAMES_PER_SECOND);
+  await page.keyboard.press("Enter");
+  while (!(await text(page, "#log")).includes(logged)) await record(page, 1, FRAMES_PER_SECOND);
+  await page.evaluate(() => document.activeElement.blur());
+  await record(page, 6, FRAMES_PER_SECOND);
+}
+
+test("the demo of a cluster", async () => {
+  await sleep(WARM_UP_MS);
+  const page = await openMap(SMALL_DESKTOP);
+  await waitOwners(page, [1, 2, 3], 100);
+  await page.waitForSelector("#picture[width]");
+  await record(page, 3, FRAMES_PER_SECOND);
+  await press(page, "#node-2 .kill", "from node 2");
+  await press(page, "#add", "to node 4");
+});

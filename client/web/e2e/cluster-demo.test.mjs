@@ -1,0 +1,88 @@
+// The operators' page of placed demo --nodes 3, while its nodes die and others join.
+
+import assert from "node:assert/strict";
+import { assertAccessible, check, ignoreFaults, shot, text, until, waitLive } from "./harness.mjs";
+import { openMap, resize, SMALL_DESKTOP, waitMatch, waitOwners, waitState } from "./operators.mjs";
+
+let page;
+
+/** Declares a check during which polls may fail, because nodes die. */
+const step = (name, play) => check(name, async () => {
+  await play();
+  ignoreFaults(/status of 50[23]/);
+});
+
+const count = async (name) => Number((await text(page, `#${name}`)).replace(/\D/g, ""));
+
+/** Waits until the players have placed more tiles than were waiting. */
+async function waitPlacing() {
+  const before = (await count("accepted")) + (await count("waiting"));
+  await until(async () => (await count("accepted")) > before, "more accepted tiles");
+}
+
+step("the regions of a killed node move to the others", async () => {
+  page = await openMap(SMALL_DESKTOP);
+  await waitOwners(page, [1, 2, 3], 100);
+  assert.match(await text(page, "#store"), /temporary store/);
+  await waitPlacing();
+  await page.click("#node-2 .kill");
+  await waitOwners(page, [1, 3], 100);
+  await waitMatch(page, "#log", /Node 2 was killed.*moved from node 2 to node/s);
+  await shot(page, "cluster-killed");
+});
+
+step("a new node takes regions, loses them while it is frozen, and gets them back", async () => {
+  await page.click("#add");
+  await waitOwners(page, [1, 3, 4], 100);
+  await page.click("#node-4 .freeze");
+  await waitState(page, 4, "frozen");
+  await shot(page, "cluster-frozen");
+  await waitOwners(page, [1, 3], 100);
+  await page.click("#node-4 .freeze");
+  await waitOwners(page, [1, 3, 4], 100);
+  await waitMatch(page, "#log", /Node 4 joined.*Node 4 froze.*Node 4 is back/s);
+});
+
+step("a node is drained, and the regions are resized", async () => {
+  await page.click("#node-3 .drain");
+  await waitMatch(page, "#drain-effect", /hands its work/);
+  await page.click("#drain-confirm");
+  await waitState(page, 3, "stopped");
+  await waitOwners(page, [1, 4], 100);
+  await resize(page, 200);
+  await waitOwners(page, [1, 4], 25);
+  await waitPlacing();
+  await shot(page, "cluster-resized");
+});
+
+step("the page loads without any node, and adds one", async () => {
+  for (const number of [1, 4]) {
+    await page.click(`#node-${number} .kill`);
+    await waitState(page, number, "killed");
+  }
+  await waitMatch(page, "#outage", /No node is running/);
+  await shot(page, "cluster-dead");
+  await page.reload();
+  await waitMatch(page, "#outage", /No node is running/);
+  await page.click("#add");
+  await waitOwners(page, [5], 25);
+  await waitLive(page);
+});
+
+step("no tile is lost, and none is extra", async () => {
+  await waitPlacing();
+  await waitPlacing(); // the counter has now compared the tiles from the time of the faults
+  await page.waitForSelector('#counter:not([data-verdict="stale"])');
+  assert.deepEqual([await text(page, "#lost"), await text(page, "#extra")], ["0", "0"]);
+  assert.equal(await page.locator("#counter.alarm").count(), 0);
+  await assertAccessible(page, "the demo's page");
+});
+
+step("the counter raises an alarm for a lost or an extra tile", async () => {
+  const demo = await page.evaluate(async () => (await fetch("map/demo")).json());
+  for (const name of ["lost", "extra"]) {
+    await page.route("**/demo", (route) => route.fulfill({ json: { ...demo, tiles: { ...demo.tiles, [name]: 1 } } }));
+    await page.waitForSelector(`#counter.alarm #${name}:text-is("1")`);
+  }
+  await shot(page, "cluster-alarm");
+});
