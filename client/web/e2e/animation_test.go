@@ -71,9 +71,9 @@ func writeAnimation(t *testing.T, name string, shots []image.Image, delay int) {
 	}
 }
 
-// framesOf turns screenshots into frames that have only the changed pixels. They use the first one's colours.
+// framesOf turns screenshots into frames that have only the changed pixels. They share one palette.
 func framesOf(shots []image.Image) (frames []*image.Paletted) {
-	bounds, opaque := shots[0].Bounds(), commonColours(shots[0], unchanged)
+	bounds, opaque := shots[0].Bounds(), commonColours(shots, unchanged)
 	palette := append(slices.Clone(opaque), color.Transparent)
 	nearest := map[color.Color]uint8{}
 	shown := bytes.Repeat([]byte{unchanged}, bounds.Dx()*bounds.Dy())
@@ -97,11 +97,13 @@ func framesOf(shots []image.Image) (frames []*image.Paletted) {
 	return frames
 }
 
-// commonColours returns the most frequent colours of a picture. The picture must have at least count.
-func commonColours(picture image.Image, count int) color.Palette {
-	pixels, size := map[color.Color]int{}, picture.Bounds().Size()
-	for i := range size.X * size.Y {
-		pixels[picture.At(i%size.X, i/size.X)]++
+// commonColours returns the most frequent colours of some pictures. The pictures must have at least count.
+func commonColours(pictures []image.Image, count int) color.Palette {
+	pixels, size := map[color.Color]int{}, pictures[0].Bounds().Size()
+	for _, picture := range pictures {
+		for i := range size.X * size.Y {
+			pixels[picture.At(i%size.X, i/size.X)]++
+		}
 	}
 	colours := slices.SortedFunc(maps.Keys(pixels), func(a, b color.Color) int { return pixels[b] - pixels[a] })
 	return colours[:count]

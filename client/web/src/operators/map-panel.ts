@@ -8,6 +8,9 @@ import { RegionMap } from "./map.ts";
 import type { Scene } from "./overlay.ts";
 import { sizeChoices } from "./regions.ts";
 
+/** The advice rests on the last ten seconds. For this long, it would blame the regions for the delays of a move. */
+const SETTLE_MS = 12_000;
+
 export class MapPanel {
   readonly map = new RegionMap();
   readonly element: HTMLElement;
@@ -38,7 +41,8 @@ export class MapPanel {
     this.legend.hidden = !this.byLoad.checked;
     this.resize.disabled = !isLive;
     setText(this.busiest, t("map.busiest", { rate: Math.max(...regions.per_second) }));
-    setText(this.advice, textOf(`advice.${regions.advice}`));
+    const hasJustMoved = performance.now() - this.map.movedAtMs < SETTLE_MS;
+    setText(this.advice, hasJustMoved ? t("map.moved") : textOf(`advice.${regions.advice}`));
     this.showSizes(regions);
   }
 

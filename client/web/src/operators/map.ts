@@ -23,6 +23,8 @@ export class RegionMap {
   private readonly board = h("div", { id: "map", tabindex: 0, role: "application", "aria-label": t("map.label") });
   readonly element = h("div", { id: "stage", class: "from-node" }, this.board, this.details, this.spokenDetails);
 
+  /** When the page last saw regions move, by performance.now. */
+  movedAtMs = -Infinity;
   private scene: Scene | undefined;
   private selected: number | undefined;
   private pictureTag: string | null = null;
@@ -63,6 +65,7 @@ export class RegionMap {
 
     const moved = movedRegions(before, regions);
     if (moved.length === 0) return;
+    this.movedAtMs = performance.now();
     drawHighlights(this.highlights, scene, moved);
     this.highlights.classList.add("lit");
     clearTimeout(this.highlightTimer);

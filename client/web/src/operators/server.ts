@@ -11,7 +11,7 @@ const DENIED_PAUSE_MS = 30_000;
 /** A poll that takes longer has failed. */
 export const POLL_TIMEOUT_MS = 4000;
 /** An action that takes longer has an unknown outcome. The picture gets as long, because it may be large. */
-export const SLOW_TIMEOUT_MS = 20_000;
+export const SLOW_TIMEOUT_MS = 10_000;
 
 /** One process of placed demo. Its address is "" while it starts. */
 export interface DemoNode {
