@@ -18,6 +18,7 @@ var actions = []action{
 	{"report", 6, (*game).reportTile},
 
 	{"resize", 4, changing(otherSize)},
+	{"resize the regions", 1, (*game).resizeRegions},
 	{"set the open area", 3, changing(someOpenArea)},
 	{"set the title", 2, changing(newTitle)},
 	{"close or open", 2, changing(closedOrOpen)},

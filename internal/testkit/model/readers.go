@@ -23,6 +23,7 @@ type reader struct {
 var readers = []reader{
 	{"board", (*game).readBoard},
 	{"settings", (*game).readSettings},
+	{"regions", (*game).readRegions},
 	{"stranger", (*game).readAsStranger},
 	{"past", (*game).readPast},
 	{"tile details", (*game).readTiles},

@@ -22,6 +22,8 @@ type settings struct {
 	title  string
 	closed bool // also during a pause
 	plans  []plan
+
+	regionSize int // zero for the default
 }
 
 // patch changes one setting. A request or a plan has a list of them.
