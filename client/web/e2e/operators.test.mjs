@@ -2,15 +2,17 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, assertAccessible, check, control, ignoreFaults, PHONE, placeAs, RED, settings, shot, text, waitLive,
+  adminApi, assertAccessible, check, control, ignoreFaults, PHONE, placeAs, RED, settings, shot, text, until,
+  waitLive,
 } from "./harness.mjs";
 import { openMap, resize, SMALL_DESKTOP, waitMatch, waitOwners } from "./operators.mjs";
 
 let page;
 
 check("the page shows the picture, the regions, and the traffic from before it was opened", async () => {
-  // One pixel of the picture stands for 10x10 tiles.
+  await until(async () => (await adminApi("regions/map/state", "GET")).traffic, "the graphs to begin");
   await settings({ cooldown_ms: 0 });
+  // One pixel of the picture stands for 10x10 tiles.
   for (let i = 0; i < 100; i++) await placeAs("ann", i % 10, Math.floor(i / 10), 5);
   page = await openMap(SMALL_DESKTOP);
   await waitOwners(page, [1], 10_000);

@@ -38,7 +38,7 @@ export function drawRegions(canvas: HTMLCanvasElement, scene: Scene): void {
     if (hasFrames) {
       fill(context, box, colour, byLoad && rate > 0 ? (0.4 * rate) / busiest : 0.16);
       frame(context, box, colour, 0.5);
-      label(context, box, colour, byLoad ? rateText(rate) : String(owner?.number ?? "?"));
+      if (!byLoad || rate > 0) label(context, box, colour, byLoad ? rateText(rate) : String(owner?.number ?? "?"));
     } else if (!byLoad) {
       fill(context, box, colour, 0.3);
     } else if (rate > 0) {
