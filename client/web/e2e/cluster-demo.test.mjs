@@ -9,7 +9,7 @@ let page;
 /** Declares a check during which polls may fail, because nodes die. */
 const step = (name, play) => check(name, async () => {
   await play();
-  ignoreFaults(/status of 50[23]/);
+  ignoreFaults(/status of 50[23]|net::ERR_/);
 });
 
 const count = async (name) => Number((await text(page, `#${name}`)).replace(/\D/g, ""));
