@@ -28,6 +28,7 @@ export class RegionMap {
   private scene: Scene | undefined;
   private selected: number | undefined;
   private pictureTag: string | null = null;
+  private highlighted: readonly number[] = [];
   private highlightTimer = 0;
 
   constructor() {
@@ -64,9 +65,14 @@ export class RegionMap {
     this.select(sameGrid(before, regions) ? this.selected : undefined);
 
     const moved = movedRegions(before, regions);
-    if (moved.length === 0) return;
+    if (moved.length > 0) this.highlight(moved);
+    // The page may learn a new node's colour only after the node has taken its regions.
+    if (this.highlights.classList.contains("lit")) drawHighlights(this.highlights, scene, this.highlighted);
+  }
+
+  private highlight(moved: readonly number[]): void {
     this.movedAtMs = performance.now();
-    drawHighlights(this.highlights, scene, moved);
+    this.highlighted = moved;
     this.highlights.classList.add("lit");
     clearTimeout(this.highlightTimer);
     this.highlightTimer = window.setTimeout(() => this.highlights.classList.remove("lit"), HIGHLIGHT_MS);
