@@ -7,14 +7,15 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
-	"github.com/placed-board/placed/transport/admin/operate"
+	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/problem"
 )
 
 const (
 	// demoPath is the route of the page's counter and buttons. Only the demo has it.
-	demoPath = operate.RegionMapPath + "/demo"
+	demoPath = mappage.Path + "/demo"
 	// actionBytesMax bounds the body of a request to demoPath. A longer one is refused.
 	actionBytesMax = 1 << 10
 )
@@ -53,10 +54,10 @@ func (c *Cluster) Operators(config OperatorsConfig) *Operators {
 	o := &Operators{cluster: c, config: config, key: rand.Text(), cookie: "placed-demo-" + rand.Text()[:8]}
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET /{$}", o.openLink)
-	routes.Handle("GET "+operate.RegionMapPath, o.withCookie(o.forwardWithToken))
+	routes.Handle("GET "+mappage.Path, o.withCookie(mappage.Page(web.FS(), true)))
 	routes.Handle("GET "+demoPath, o.withCookie(o.getReport))
 	routes.Handle("POST "+demoPath, o.withCookie(o.postAction))
-	routes.Handle(operate.RegionMapPath+"/", o.withCookie(o.forwardWithToken))
+	routes.Handle(mappage.Path+"/", o.withCookie(o.forwardWithToken))
 	routes.HandleFunc("/", c.balancer.serveOperators)
 	o.routes = http.NewCrossOriginProtection().Handler(routes)
 	return o
@@ -76,10 +77,10 @@ func (o *Operators) isKey(given string) bool {
 func (o *Operators) openLink(w http.ResponseWriter, r *http.Request) {
 	if o.isKey(r.URL.Query().Get("key")) {
 		http.SetCookie(w, &http.Cookie{
-			Name: o.cookie, Value: o.key, Path: operate.RegionMapPath, HttpOnly: true, SameSite: http.SameSiteLaxMode,
+			Name: o.cookie, Value: o.key, Path: mappage.Path, HttpOnly: true, SameSite: http.SameSiteLaxMode,
 		})
 	}
-	http.Redirect(w, r, operate.RegionMapPath, http.StatusSeeOther)
+	http.Redirect(w, r, mappage.Path, http.StatusSeeOther)
 }
 
 // withCookie refuses a request that lacks the cookie of openLink.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/transport/admin/operate"
+	"github.com/placed-board/placed/transport/admin/mappage"
 )
 
 // TestOperatorsAccess: only a browser that has opened the link acts as an operator, and only from the page itself.
@@ -28,7 +28,7 @@ func TestOperatorsAccess(t *testing.T) {
 	cookie, _, _ := strings.Cut(send("GET", operators.LinkPath(), "", "").Header().Get("Set-Cookie"), ";")
 
 	const own, other = "http://example.com", "http://example.com:8080"
-	const pageRoute = operate.RegionMapPath + "/drain"
+	const pageRoute = mappage.Path + "/actions"
 	for _, want := range []struct {
 		path, cookie, origin string
 		status               int
