@@ -36,10 +36,12 @@ func TestRingMaintenance(t *testing.T) {
 	b.must(err)
 	t.Cleanup(func() { b.must(b.ring.Kill()) })
 	b.cfg.Hosts = b.ring.Hosts()[:2]
+	b.cfg.Replication = "1"
 	b.must(CreateSchema(ctx, b.cfg))
 	b.store = mustOpen(t, b.cfg)
 	b.must(b.store.Create(ctx, store.Meta{Format: store.FormatVersion, Epoch: 1, Shards: board.Shards}))
 	b.commitRound()
+	b.raiseReplication()
 
 	b.must(b.ring.Nodes[2].Kill())
 	b.must(b.ring.Await(ctx, 2))
@@ -108,6 +110,23 @@ func (b *maintainedBoard) whileWriting(name string, step func() error) {
 			return
 		}
 	}
+}
+
+// raiseReplication goes from one copy to three. The next step kills a node, so the new copies must be complete.
+func (b *maintainedBoard) raiseReplication() {
+	ctx, cfg := b.Context(), b.cfg
+	cfg.requestTimeout = schemaTimeout
+	b.must(b.onEachNode(ctx, "repair", "--paxos-only", "placed"))
+	connection, dc, err := bootstrapSession(ctx, &cfg)
+	b.must(err)
+	defer connection.Close()
+	replication, err := replicationClause("3", dc)
+	b.must(err)
+	ctx, agreement := newSchemaAgreement(ctx, connection)
+	b.must(connection.Query("ALTER KEYSPACE placed WITH replication = " + replication).WithContext(ctx).Exec())
+	b.must(agreement.await(ctx))
+	b.must(b.onEachNode(ctx, "repair", "--full", "placed"))
+	b.store = mustOpen(b, b.cfg)
 }
 
 // restore loads a snapshot into a new keyspace, and opens it.
