@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
 // balancerRise is how long HAProxy needs to take a node back.
@@ -22,7 +23,7 @@ const balancerRise = 2 * time.Second
 
 // startHAProxy runs docs/proxy/haproxy.cfg for the given servers, and returns its address.
 // Without a file with a certificate and its key, HAProxy speaks plain HTTP.
-func startHAProxy(t *testing.T, certificate string, servers []string) (address string) {
+func startHAProxy(t *testing.T, certificate string, servers []string) (address string, _ *testprocess.Process) {
 	t.Helper()
 	address = testport.System.Free(t)
 	bind := address
@@ -48,8 +49,7 @@ func startHAProxy(t *testing.T, certificate string, servers []string) (address s
 	}
 	file := filepath.Join(t.TempDir(), "haproxy.cfg")
 	writeFile(t, file, config)
-	startProgram(t, "haproxy", "-db", "-f", file)
-	return address
+	return address, startProgram(t, "haproxy", "-db", "-f", file)
 }
 
 // TestHAProxy checks that websockets and the event stream pass, that a client cannot choose its address, and that a
@@ -62,7 +62,8 @@ func TestHAProxy(t *testing.T) {
 	pair := testcert.Written(t, t.TempDir())
 	certificate := filepath.Join(t.TempDir(), "board.pem")
 	writeFile(t, certificate, readFile(t, pair.CertFile)+readFile(t, pair.KeyFile))
-	balancer := &node{t: t, url: "https://" + startHAProxy(t, certificate, []string{hostOf(o.url), hostOf(edge.url)})}
+	address, _ := startHAProxy(t, certificate, []string{hostOf(o.url), hostOf(edge.url)})
+	balancer := &node{t: t, url: "https://" + address}
 	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 	transport := &http.Transport{TLSClientConfig: pair.Trust(), DialContext: dialer.DialContext}
 	t.Cleanup(transport.CloseIdleConnections)

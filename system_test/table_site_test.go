@@ -95,7 +95,12 @@ func (s *site) start(cassandraHosts []string) {
 	for _, host := range s.network.addresses(0, spareMachine+1) {
 		servers = append(servers, net.JoinHostPort(host, publicPort)+" source "+s.network.balancerAddress())
 	}
-	s.balancer = &node{t: s.t, url: "http://" + startHAProxy(s.t, "", servers)}
+	address, haproxy := startHAProxy(s.t, "", servers)
+	s.balancer = &node{t: s.t, url: "http://" + address}
+	// Until its first check, HAProxy also sends requests to the spare machine. That check then breaks them off.
+	eventually(s.t, proxyTimeout, "HAProxy to miss the spare machine", func() bool {
+		return haproxy.Stderr.Count("best_nodes/node4 is DOWN") > 0
+	})
 	eventually(s.t, proxyTimeout, "HAProxy to serve", s.balancer.isReady)
 }
 
