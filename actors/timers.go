@@ -58,6 +58,7 @@ func (s *System) startTimers() {
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.every(membership.HealthEveryMs, s.health.Check)
 	s.timers.Go(s.health.KeepStoreContact)
+	s.timers.Go(s.health.WatchTimers)
 	if s.node.Network != nil {
 		s.timers.Go(s.Member.SendStatusLoop)
 		s.timers.Go(s.Member.AwaitBlocks)

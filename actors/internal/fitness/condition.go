@@ -47,6 +47,7 @@ const (
 	ClockLeads   // its clock is ahead of that of the only other node
 	ClockOff     // its clock is too far from the others for exact cooldowns
 	ClockFarOff  // its clock is off by several seconds
+	Starved      // it is Slow for lack of processor time, so it may learn of a removal much too late
 )
 
 // lostDuties says which duties each finding costs, and what operators read about it.
@@ -64,6 +65,7 @@ var lostDuties = []struct {
 		Slow, duty.Own | duty.TakePlayers,
 		board.FaultSlow, "is much slower than the other nodes: check its processor, memory and network",
 	},
+	{finding: Starved, duties: duty.ShowTiles | duty.ShowRecords},
 	{
 		Unstable, duty.Own | duty.TakePlayers,
 		board.FaultUnstable, "keeps losing the other nodes: check its network",

@@ -41,12 +41,13 @@ type Decider struct {
 	firstMs, lastMs int64     // the times of the first and the last decision
 	outvoted        bool      // the clock was far off when the node last had peers
 
-	behindOthers                           timer // runs while only other nodes have the store
-	recordsStale, tilesStale, cutOff, slow hold
-	outnumbered                            timer
-	keepsYielding                          bool
-	inInterruption                         bool
-	interruptedOnce, interruptedTwice      hold
+	behindOthers                      timer // runs while only other nodes have the store
+	recordsStale, tilesStale, cutOff  hold
+	slow, starved                     hold
+	outnumbered                       timer
+	keepsYielding                     bool
+	inInterruption                    bool
+	interruptedOnce, interruptedTwice hold
 }
 
 // Decide returns the node's condition. The node calls it about once a second.
@@ -114,7 +115,9 @@ func (d *Decider) judgeGroup(f *Facts) Condition {
 // judgePace finds a node that is slow or keeps dropping out. Such a node is better than none, so it steps back only
 // while at least half of the nodes are healthy. Overload therefore cannot take out one node after the other.
 func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
-	slow := d.slow.update(f.NowMs, f.StoreLatencyMs >= slowMs, slowHoldMs)
+	latencyMs := max(f.StoreLatencyMs, f.TimerLagMs)
+	slow := d.slow.update(f.NowMs, latencyMs >= slowMs, slowHoldMs)
+	starved := d.starved.update(f.NowMs, f.TimerLagMs >= slowMs, recordsCatchUpMs)
 	interrupted := d.isInterrupted(f)
 
 	others, healthy := slices.Concat(f.Peers, f.Outsiders), 0
@@ -126,8 +129,8 @@ func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
 	unplugged := len(others) == 0 && f.Expected > 1 && noStore
 	canYield := 2*healthy >= 1+len(others) || unplugged
 
-	symptoms := Lagging.If(slow || f.StoreLatencyMs >= laggingMs) | Interrupted.If(interrupted)
-	faults := Slow.If(slow) | Unstable.If(interrupted) | Crashing.If(f.KeepsCrashing)
+	symptoms := Lagging.If(slow || latencyMs >= laggingMs) | Interrupted.If(interrupted)
+	faults := Slow.If(slow) | Starved.If(starved) | Unstable.If(interrupted) | Crashing.If(f.KeepsCrashing)
 	return symptoms | faults.If(canYield)
 }
 

@@ -48,6 +48,11 @@ func TestDecide(t *testing.T) {
 		"only writes fail":                            {Facts{WritesFail: true, Peers: []Other{owner(0)}}, duty.Own | duty.TakePlayers},
 		"a first node with the wrong keyspace":        {Facts{ForeignNodes: 2}, duty.TakePlayers},
 		"a lone node that refuses one other":          {Facts{ForeignNodes: 1}, 0},
+		"a node without processor time": {
+			Facts{TimerLagMs: 600, Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
+		},
+		"a busy node":             {Facts{TimerLagMs: 400, Peers: []Other{owner(0), owner(0)}}, 0},
+		"all lack processor time": {Facts{TimerLagMs: 600, Peers: []Other{edge(0, Lagging), edge(0, Lagging)}}, 0},
 		"a larger group that is stopping": {
 			Facts{Outsiders: []Other{{Condition: Draining, Group: []string{"a", "b"}}}}, 0,
 		},

@@ -13,6 +13,7 @@ type Facts struct {
 
 	StoreSilentMs  int64 // since the store last answered the node's regular call
 	StoreLatencyMs int64 // the typical duration of that call, including the wait for the processor
+	TimerLagMs     int64 // how late the node's timers typically fire
 	StoreSkewMs    int64 // how far the store's clock is ahead of this node's, roughly; 0 if that is unknown
 	WritesFail     bool
 

@@ -80,7 +80,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 	f := fitness.Facts{
 		NowMs: n.MonoMs(), Address: n.Self.Address, InCluster: n.Network != nil,
 		Edge: n.Role == node.RoleEdge, SoleOwner: n.Role == node.RoleOwnerWithEdges,
-		WritesFail: h.storeHealth().Err != nil, ClockTrusted: clockTrusted,
+		WritesFail: h.storeHealth().Err != nil, ClockTrusted: clockTrusted, TimerLagMs: h.timerLagMs.value(),
 		SettingsVersion: n.Rules().Version(), Private: n.Settings().Private, OthersServe: n.OthersServe(),
 	}
 	f.Stage |= fitness.Joining.If(n.Network != nil && !h.joined.Load())

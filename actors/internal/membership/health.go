@@ -25,9 +25,10 @@ type Health struct {
 	store   store.Health  // as of the last Check
 	refusal atomic.Uint32 // the board.Code with which the node refuses placements, or CodeOK
 
-	contact   storeContact
-	joined    atomic.Bool // Member.Join has looked for the other nodes
-	nonMember atomic.Pointer[nonMember]
+	contact    storeContact
+	timerLagMs recentMedian
+	joined     atomic.Bool // Member.Join has looked for the other nodes
+	nonMember  atomic.Pointer[nonMember]
 
 	decideMu sync.Mutex // guards decider
 	decider  fitness.Decider

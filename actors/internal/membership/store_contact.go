@@ -16,8 +16,6 @@ const (
 	contactEveryMs = 1000
 	// contactTimeout ends one call. It is shorter than the store's own, so the next call soon tries another host.
 	contactTimeout = 3 * time.Second
-	// latenciesKept is the number of contacts whose median is the node's latency.
-	latenciesKept = 5
 	// rosterStaleMs is how long an entry of the roster may stay unchanged. Then its node no longer counts as running.
 	rosterStaleMs = 5000
 )
@@ -41,13 +39,13 @@ type watchedEntry struct {
 // storeContact calls the store once a second. So the node soon knows when it has lost the store, or is slow.
 // On Cassandra, the call reads the roster, which shows the nodes that gossip cannot see. It is safe for concurrent use.
 type storeContact struct {
-	node *node.State
+	node      *node.State
+	latencyMs recentMedian
 
-	mu          sync.Mutex              // guards the fields below
-	answeredMs  int64                   // when the store last answered, monotonic
-	clockMs     int64                   // the store's clock minus the monotonic one; 0 if that is unknown
-	latenciesMs []int64                 // oldest first
-	entries     map[string]watchedEntry // by address; nil before the first answer
+	mu         sync.Mutex              // guards the fields below
+	answeredMs int64                   // when the store last answered, monotonic
+	clockMs    int64                   // the store's clock minus the monotonic one; 0 if that is unknown
+	entries    map[string]watchedEntry // by address; nil before the first answer
 }
 
 // isNeeded reports whether the store is on another machine.
@@ -100,8 +98,7 @@ func (s *storeContact) record(dueMs int64, values map[string][]byte, storeMs int
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.answeredMs = max(nowMs, 1)
-	s.latenciesMs = append(s.latenciesMs, nowMs-dueMs)
-	s.latenciesMs = s.latenciesMs[max(0, len(s.latenciesMs)-latenciesKept):]
+	s.latencyMs.add(nowMs - dueMs)
 	if storeMs != 0 && nowMs-dueMs <= contactTimeout.Milliseconds() { // otherwise the process may have been frozen
 		s.clockMs = storeMs - nowMs
 	}
@@ -132,10 +129,7 @@ func (s *storeContact) addFacts(f *fitness.Facts) {
 		wallMs, monoMs := s.node.Clock.Read()
 		f.StoreSkewMs = s.clockMs + monoMs - wallMs
 	}
-	if len(s.latenciesMs) > latenciesKept/2 {
-		sorted := slices.Sorted(slices.Values(s.latenciesMs))
-		f.StoreLatencyMs = sorted[len(sorted)-1-latenciesKept/2]
-	}
+	f.StoreLatencyMs = s.latencyMs.value()
 	group := f.Group()
 	for address, entry := range s.entries {
 		if entry.seenChanging && f.NowMs-entry.sinceMs <= rosterStaleMs && !slices.Contains(group, address) {

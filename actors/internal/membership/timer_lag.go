@@ -1,0 +1,52 @@
+package membership
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// timerProbeMs is how long the node sleeps to see whether it wakes up on time.
+	timerProbeMs = 250
+	// samplesKept is the number of measurements of which recentMedian takes the median.
+	samplesKept = 5
+)
+
+// WatchTimers measures how late this node's timers fire, if it has peers. It returns when the node stops.
+// The calls of the store also show a lack of processor time, but too late: a very slow node completes few of them.
+func (h *Health) WatchTimers() {
+	if h.node.Network == nil {
+		return
+	}
+	for {
+		dueMs := h.node.MonoMs() + timerProbeMs
+		if !h.node.Env.Sleep(timerProbeMs * time.Millisecond) {
+			return
+		}
+		h.timerLagMs.add(h.node.MonoMs() - dueMs)
+	}
+}
+
+// recentMedian is the median of the newest measurements, so a single pause does not change it.
+// Missing measurements count as 0. It is safe for concurrent use.
+type recentMedian struct {
+	mu      sync.Mutex // guards the fields below
+	samples [samplesKept]int64
+	oldest  int // an index of samples
+}
+
+func (m *recentMedian) add(sample int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.samples[m.oldest] = sample
+	m.oldest = (m.oldest + 1) % samplesKept
+}
+
+func (m *recentMedian) value() int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	sorted := m.samples
+	slices.Sort(sorted[:])
+	return sorted[samplesKept/2]
+}
