@@ -4663,7 +4663,7 @@ components:
         copied: {type: boolean, description: The node has found a complete copy of its board in the backup.}
         age_ms: {type: integer, format: int64, description: "Age of the newest copy. It grows on an idle board, which does no harm."}
         behind_ms: {type: integer, format: int64, description: "Age of the oldest change that no copy has, or how late the check is; else 0."}
-        failing: {type: boolean, description: The copy is more than a minute further behind than its interval.}
+        failing: {type: boolean, description: The copy is more than a minute further behind than its interval (on Cassandra two intervals).}
         error: {type: string, description: Why the copy cannot be sent or checked.}
         board: {type: string, description: The board's ID in the backup.}
         check_age_ms: {type: integer, format: int64, description: Age of the last check that found the copy complete.}

@@ -1133,7 +1133,7 @@ export type BackupStatus = {
     readonly age_ms: number;
     /** @description Age of the oldest change that no copy has, or how late the check is; else 0. */
     readonly behind_ms: number;
-    /** @description The copy is more than a minute further behind than its interval. */
+    /** @description The copy is more than a minute further behind than its interval (on Cassandra two intervals). */
     readonly failing: boolean;
     /** @description Why the copy cannot be sent or checked. */
     readonly error?: string;
