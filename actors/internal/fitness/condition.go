@@ -89,7 +89,7 @@ var lostDuties = []struct {
 	},
 	{
 		RecordsStale, duty.ShowRecords | duty.TakePlayers,
-		board.FaultStore, "has lost the store, and has not caught up yet: check its network",
+		board.FaultStore, "has lost the store or was frozen, and is catching up: if this lasts, check its network",
 	},
 	{finding: TilesStale, duties: duty.ShowTiles},
 	{
