@@ -173,8 +173,9 @@ model-test: ## the parts of system-test that play the model test: SEEDS (2000) s
 	@SEEDS=$(SEEDS) .ci/system-test model-1 model-2 model-cassandra model-edge
 
 .PHONY: system-mutants
-system-mutants: ## check that the fault campaign catches deliberate bugs
+system-mutants: ## check that the fault campaign and the demo's counter catch deliberate bugs
 	@$(GO) test -tags integration,campaign -count=1 -v -timeout 2h -run '^TestMutants$$' ./system_test
+	@$(GO) test -tags integration,campaign -count=1 -v -run '^TestCounterShowsPlantedBugs$$' ./client/web/e2e
 
 .PHONY: race-cassandra
 race-cassandra: ## the tests of the Cassandra store under the race detector

@@ -3,6 +3,7 @@
 package system_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -62,9 +63,10 @@ func (d *clusterDemo) press(action string, number int) {
 	}
 }
 
-// awaitAccepted waits until the counter has reached a number. No tile may be lost or extra.
+// awaitAccepted waits until the counter has risen by a number. No tile may be lost or extra.
 func (d *clusterDemo) awaitAccepted(count int) {
 	d.t.Helper()
+	goal := 0
 	eventually(d.t, demoTimeout, fmt.Sprint(count, " accepted tiles"), func() bool {
 		var report struct {
 			Tiles struct {
@@ -76,7 +78,8 @@ func (d *clusterDemo) awaitAccepted(count int) {
 		if err := json.Unmarshal(body, &report); err != nil || report.Tiles.Lost+report.Tiles.Extra > 0 {
 			d.t.Fatalf("got %s, %v", body, err)
 		}
-		return report.Tiles.Current && report.Tiles.Accepted >= count
+		goal = cmp.Or(goal, report.Tiles.Accepted+count)
+		return report.Tiles.Current && report.Tiles.Accepted >= goal
 	})
 }
 

@@ -19,11 +19,16 @@ import (
 )
 
 // askAsMapPage sends a request of the operators' page, and stops the test if it fails.
-func (s *testNode) askAsMapPage(method, route, body string) []byte {
+// Like the page, it repeats a read that the node is too busy for.
+func (s *testNode) askAsMapPage(method, route, body string) (answer []byte) {
 	s.t.Helper()
 	token := strings.TrimSpace(testfile.Text(s.t, filepath.Join(s.dir, "admin-token")))
-	response, answer := testrequest.Do(s.t, statusClient, method, s.admin+mappage.Path+route, body,
-		"Authorization: Bearer "+token, "Content-Type: application/json", mappage.ActionHeader+": 1")
+	var response *http.Response
+	eventually(s.t, "an answer to "+route, func() bool {
+		response, answer = testrequest.Do(s.t, statusClient, method, s.admin+mappage.Path+route, body,
+			"Authorization: Bearer "+token, "Content-Type: application/json", mappage.ActionHeader+": 1")
+		return method != "GET" || response.StatusCode != http.StatusServiceUnavailable
+	})
 	if response.StatusCode >= http.StatusBadRequest {
 		s.t.Fatalf("%s %s: got %d %s", route, body, response.StatusCode, answer)
 	}

@@ -38,7 +38,7 @@ func TestDemoAnimation(t *testing.T) {
 // It writes the GIF to TEST_ANIMATION (`make cluster-animation`).
 func TestClusterAnimation(t *testing.T) {
 	folder := t.TempDir()
-	runOnClusterDemo(t, "cluster-animation.mjs", folder)
+	runOnClusterDemo(t, newServer(t, cooldown), "cluster-animation.mjs", folder)
 	writeAnimation(t, "cluster.gif", readFrames(t, folder), clusterFrameDelay)
 }
 

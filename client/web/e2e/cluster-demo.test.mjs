@@ -1,7 +1,7 @@
 // The operators' page of placed demo --nodes 3, while its nodes die and others join.
 
 import assert from "node:assert/strict";
-import { assertAccessible, check, ignoreFaults, shot, text, until, waitLive } from "./harness.mjs";
+import { assertAccessible, check, ignoreFaults, settings, shot, text, until, waitLive } from "./harness.mjs";
 import { openMap, resize, SMALL_DESKTOP, waitMatch, waitOwners, waitState } from "./operators.mjs";
 
 let page;
@@ -72,6 +72,8 @@ step("the page loads without any node, and adds one", async () => {
 step("no tile is lost, and none is extra", async () => {
   await waitPlacing();
   await waitPlacing(); // the counter has now compared the tiles from the time of the faults
+  await settings({ cooldown_ms: 3_600_000 });
+  await until(async () => (await count("waiting")) === 0, "an answer to every placement");
   await page.waitForSelector('#counter:not([data-verdict="stale"])');
   assert.deepEqual([await text(page, "#lost"), await text(page, "#extra")], ["0", "0"]);
   assert.equal(await page.locator("#counter.alarm").count(), 0);

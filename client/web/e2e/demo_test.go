@@ -23,6 +23,13 @@ func TestDemoInChromium(t *testing.T) {
 func startDemo(t *testing.T, flags ...string) *server {
 	t.Helper()
 	s := newServer(t, cooldown)
+	s.startAsDemo(t, flags...)
+	return s
+}
+
+// startAsDemo starts a new server's program as placed demo.
+func (s *server) startAsDemo(t *testing.T, flags ...string) {
+	t.Helper()
 	s.args = []string{"demo"}
 	s.mustStart(t, flags...)
 	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `--data-dir '?(.*?)'? (?:verify|cluster status)\n`)
@@ -30,5 +37,4 @@ func startDemo(t *testing.T, flags ...string) *server {
 		t.Fatal(err)
 	}
 	s.data = printed[1]
-	return s
 }

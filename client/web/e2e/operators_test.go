@@ -14,13 +14,15 @@ func TestOperatorsPage(t *testing.T) {
 // TestClusterDemoInChromium fails if the demo's buttons do not move the regions, or if that loses or repeats a tile.
 // It does not run in parallel, because the demo keeps two cores busy.
 func TestClusterDemoInChromium(t *testing.T) {
-	runOnClusterDemo(t, "cluster-demo.test.mjs", t.ArtifactDir())
+	s := newServer(t, cooldown)
+	runOnClusterDemo(t, s, "cluster-demo.test.mjs", t.ArtifactDir())
+	s.ctl(t, "verify")
 }
 
 // runOnClusterDemo starts a demo with three nodes, and runs a script that knows the key of the operator's link.
-func runOnClusterDemo(t *testing.T, script, artifacts string) {
+func runOnClusterDemo(t *testing.T, s *server, script, artifacts string) {
 	t.Helper()
-	s := startDemo(t, "--nodes", "3")
+	s.startAsDemo(t, "--nodes", "3")
 	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `\?key=(\w+)\n`)
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func (a *API) resize(ctx context.Context, size int, operator string) error {
 func (a *API) drain(ctx context.Context, address, operator string) error {
 	hasAddress := func(member board.NodeReport) bool { return member.Address == address }
 	if !slices.ContainsFunc(a.Info.Cluster(ctx).Members, hasAddress) {
-		return problem.New(problem.Refused, "this node is not a member of the cluster")
+		return problem.New(problem.Refused, "no member of the cluster has the address "+address)
 	}
 	if a.DrainMember == nil {
 		return board.ErrRefused
