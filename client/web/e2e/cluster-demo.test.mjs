@@ -40,7 +40,7 @@ step("a new node takes regions, loses them while it is frozen, and gets them bac
   await waitOwners(page, [1, 3], 100);
   await page.click("#node-4 .freeze");
   await waitOwners(page, [1, 3, 4], 100);
-  await waitMatch(page, "#log", /Node 4 joined.*Node 4 froze.*Node 4 is back/s);
+  await waitMatch(page, "#log", /Node 4 joined.*Node 4 froze.*Node 4 woke up.*Node 4 is back/s);
 });
 
 step("a node is drained, and the regions are resized", async () => {
@@ -61,6 +61,7 @@ step("the page loads without any node, and adds one", async () => {
     await waitState(page, number, "killed");
   }
   await waitMatch(page, "#outage", /No node is running/);
+  assert.equal(await text(page, "#advice"), "");
   await shot(page, "cluster-dead");
   await page.reload();
   await waitMatch(page, "#outage", /No node is running/);

@@ -53,6 +53,15 @@ check("a phone shows the page in its language, with the faults of other machines
   await phone.goto("about:blank");
 });
 
+check("the page gives no advice on sizes while regions have no node", async () => {
+  assert.doesNotMatch(await text(page, "#advice"), /no working node/);
+  const json = await adminApi("regions/map/state", "GET");
+  json.regions.addresses = [""];
+  await page.route("**/state", (route) => route.fulfill({ json }));
+  await waitMatch(page, "#advice", /no working node/);
+  await page.unrouteAll({ behavior: "wait" });
+});
+
 check("the page says when the node hangs, and recovers", async () => {
   await page.route("**/state", () => {});
   await waitMatch(page, "#outage", /does not answer/);

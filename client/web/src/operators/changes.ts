@@ -38,6 +38,8 @@ export class Changes {
   private describeNode(node: ClusterNode): string[] {
     const { number, state } = node;
     const wasUp = this.up.get(number);
+    const wasFrozen = this.nodes.some((old) => old.number === number && old.state === "frozen");
+    if (wasFrozen && node.process?.state === "running") return [t("log.resumed", { number })];
     if (isUp(node) || (node.regions > 0 && !isDown(node) && state !== "excluded")) {
       this.up.set(number, true);
       return wasUp ? [] : [t(wasUp === undefined ? "log.joined" : "log.back", { number })];

@@ -5,6 +5,7 @@ import { t, textOf } from "../page/base/i18n.ts";
 import type { MapRegions } from "../protocol/api.gen.ts";
 import { act } from "./dialogs.ts";
 import { RegionMap } from "./map.ts";
+import { isDown } from "./nodes.ts";
 import type { Scene } from "./overlay.ts";
 import { sizeChoices } from "./regions.ts";
 
@@ -41,9 +42,17 @@ export class MapPanel {
     this.legend.hidden = !this.byLoad.checked;
     this.resize.disabled = !isLive;
     setText(this.busiest, t("map.busiest", { rate: Math.max(...regions.per_second) }));
-    const hasJustMoved = performance.now() - this.map.movedAtMs < SETTLE_MS;
-    setText(this.advice, hasJustMoved ? t("map.moved") : textOf(`advice.${regions.advice}`));
+    setText(this.advice, this.adviceFor(scene, isLive));
     this.showSizes(regions);
+  }
+
+  /** The node's advice is about the regions' size. It holds only while all regions run undisturbed. */
+  private adviceFor({ regions, nodes }: Omit<Scene, "byLoad">, isLive: boolean): string {
+    if (!isLive) return "";
+    const hasDarkRegions = regions.addresses.includes("") || nodes.some((node) => node.regions > 0 && isDown(node));
+    if (hasDarkRegions) return t("map.waiting");
+    const hasJustMoved = performance.now() - this.map.movedAtMs < SETTLE_MS;
+    return hasJustMoved ? t("map.moved") : textOf(`advice.${regions.advice}`);
   }
 
   private showSizes(regions: MapRegions): void {

@@ -114,7 +114,9 @@ export class Page {
   private outageText(): string {
     if (this.contact === "denied") return t("outage.denied");
     if (this.demoContact === "lost") return t("outage.demo");
-    if (this.demo?.nodes.every(({ state }) => state !== "running")) return t("outage.none");
+    if (this.demo?.nodes.every(({ state }) => state !== "running")) {
+      return this.demo.nodes.some(({ state }) => state === "frozen") ? t("outage.frozen") : t("outage.none");
+    }
     return this.contact === "lost" ? t("outage.node") : "";
   }
 
