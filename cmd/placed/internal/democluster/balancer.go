@@ -141,7 +141,7 @@ func (b *balancer) forward(
 	defer cancel()
 	node := b.assign(r, cancel, compare)
 	if node == nil {
-		refuse(w, unavailable("No node of the demo is running.", "Add one on the operators' page."))
+		refuse(w, r, unavailable("No node of the demo is running.", "Add one on the operators' page."))
 		return
 	}
 	defer b.release(r, node)
@@ -152,7 +152,7 @@ func (b *balancer) forward(
 			request.SetXForwarded()
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
-			refuse(w, unavailable("The node did not answer.", "Try again."))
+			refuse(w, r, unavailable("The node did not answer.", "Try again."))
 		},
 		ErrorLog: silentLog,
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 )
 
@@ -58,6 +59,19 @@ func TestBalancerClosesConnections(t *testing.T) {
 		}
 		if closed != c.wantClosed {
 			t.Errorf("%s: closed is %t", name, closed)
+		}
+	}
+}
+
+// TestBalancerWithoutNodes: a person gets a sentence, and a program gets JSON.
+func TestBalancerWithoutNodes(t *testing.T) {
+	for accept, want := range map[string]string{"text/html": "No node of the demo is running.", "*/*": "{"} {
+		request, response := httptest.NewRequest("GET", "/", nil), httptest.NewRecorder()
+		request.Header.Set("Accept", accept)
+		request.Header.Set("Sec-Fetch-Mode", "navigate")
+		newBalancer().servePlayers(response, request)
+		if response.Code != http.StatusServiceUnavailable || !strings.HasPrefix(response.Body.String(), want) {
+			t.Errorf("%s: got %d %s", accept, response.Code, response.Body)
 		}
 	}
 }

@@ -26,7 +26,7 @@ import (
 const (
 	// NodesMax is how many nodes may run at once. A further one is refused.
 	NodesMax = 9
-	// endedListedMax is how many ended nodes stay in the list. Those with the lowest numbers are dropped.
+	// endedListedMax is how many ended nodes stay in the list. The one that ended first is dropped.
 	endedListedMax = 3
 )
 
@@ -54,8 +54,6 @@ const (
 	Stopped  State = "stopped" // it was drained, or has failed
 )
 
-func (s State) hasEnded() bool { return s == Killed || s == Stopped }
-
 // Node describes a node.
 type Node struct {
 	Number  int    `json:"number"`  // from 1; never used twice
@@ -81,6 +79,7 @@ type Cluster struct {
 
 	mu      sync.Mutex // guards the fields below
 	members []*member  // by number
+	ended   []*member  // those members whose process has ended, in that order
 	added   int
 	closed  bool
 }
@@ -97,7 +96,7 @@ func (c *Cluster) Add() (started <-chan bool, _ error) {
 	if c.closed {
 		return nil, errors.New("the demo is stopping")
 	}
-	if len(c.members)-c.countEnded() >= NodesMax {
+	if c.countLive() >= NodesMax {
 		return nil, fmt.Errorf("the demo runs at most %d nodes: kill one first", NodesMax)
 	}
 	c.added++
@@ -167,16 +166,17 @@ func (c *Cluster) recordEnd(m *member) {
 	if m.State != Killed {
 		m.State = Stopped
 	}
-	if c.countEnded() > endedListedMax {
-		i := slices.IndexFunc(c.members, func(other *member) bool { return other != m && other.State.hasEnded() })
-		c.members = slices.Delete(c.members, i, i+1)
+	c.ended = append(c.ended, m)
+	if len(c.ended) > endedListedMax {
+		c.members = slices.DeleteFunc(c.members, func(other *member) bool { return other == c.ended[0] })
+		c.ended = c.ended[1:]
 	}
 }
 
-// countEnded returns how many listed nodes have ended. The caller holds mu.
-func (c *Cluster) countEnded() (count int) {
+// countLive returns how many nodes are neither killed nor stopped. The caller holds mu.
+func (c *Cluster) countLive() (count int) {
 	for _, m := range c.members {
-		if m.State.hasEnded() {
+		if m.State != Killed && m.State != Stopped {
 			count++
 		}
 	}

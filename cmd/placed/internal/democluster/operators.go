@@ -88,7 +88,7 @@ func (o *Operators) withCookie(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		cookie, err := r.Cookie(o.cookie)
 		if err != nil || !o.isKey(cookie.Value) {
-			refuse(w, problem.New(problem.Forbidden, "Open the link that the demo has printed."))
+			refuse(w, r, problem.New(problem.Forbidden, "Open the link that the demo has printed."))
 			return
 		}
 		next(w, r)
@@ -121,7 +121,7 @@ func (o *Operators) postAction(w http.ResponseWriter, r *http.Request) {
 	}
 	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, actionBytesMax)).Decode(&body)
 	if err != nil {
-		refuse(w, problem.New(problem.BadRequest, err.Error()))
+		refuse(w, r, problem.New(problem.BadRequest, err.Error()))
 		return
 	}
 	switch body.Action {
@@ -134,18 +134,23 @@ func (o *Operators) postAction(w http.ResponseWriter, r *http.Request) {
 	case "resume":
 		err = o.cluster.Resume(body.Number)
 	default:
-		refuse(w, problem.New(problem.BadRequest, fmt.Sprintf("there is no action %q", body.Action)))
+		refuse(w, r, problem.New(problem.BadRequest, fmt.Sprintf("there is no action %q", body.Action)))
 		return
 	}
 	if err != nil {
-		refuse(w, problem.New(problem.Refused, err.Error()))
+		refuse(w, r, problem.New(problem.Refused, err.Error()))
 		return
 	}
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// refuse answers with a problem, as a node does.
-func refuse(w http.ResponseWriter, p *problem.Problem) {
+// refuse answers with a problem, as a node does. A browser gets plain text, which it reloads every two seconds.
+func refuse(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
+	if problem.Navigates(r) {
+		w.Header().Set("Refresh", "2")
+		http.Error(w, p.Error(), p.Status)
+		return
+	}
 	writeJSON(w, p.Status, "application/problem+json", p)
 }
 
