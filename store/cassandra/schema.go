@@ -181,7 +181,8 @@ func checkSchema(ctx context.Context, session *connection, keyspace string) erro
 		return err
 	}
 	if !exists {
-		return fmt.Errorf("cassandra: keyspace %s does not exist: %s", keyspace, createHint)
+		return fmt.Errorf("cassandra: keyspace %s does not exist. If you had a board, check --cassandra-keyspace, "+
+			"or bring it back with placed restore. For a new, empty board, %s", keyspace, createHint)
 	}
 	if err := checkSchemaVersion(ctx, session, keyspace); err != nil {
 		return err
