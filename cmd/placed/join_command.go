@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -161,7 +162,8 @@ func (c *serveCommand) announceJoin(s *terminal.Streams, n *node.Node) {
 		lines := append([]string{command, "Run this on another machine to add it to the board. Keep it secret."}, notes...)
 		fmt.Fprintf(s.Out, "  join       %s\n", strings.Join(lines, "\n             "))
 	case err == nil:
-		example := ctl.Command{Admin: ctl.DefaultAdminURL, DataDir: c.DataDir}
+		// The command only reads the file. With the default address, the example has no --admin.
+		example := ctl.Command{Admin: cmp.Or(os.Getenv("PLACED_ADMIN"), ctl.DefaultAdminURL), DataDir: c.DataDir}
 		fmt.Fprintf(s.Out, "  join       the command that adds a machine is in %s (%s)\n", path, example.CommandLine(ctl.JoinCommand))
 	}
 }

@@ -53,7 +53,7 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 		fmt.Fprintf(w, "fault (%s): %v\n", fault.Kind, fault)
 	}
 	if u := r.Upgrade; len(u.Waiting) > 0 {
-		fmt.Fprintf(w, "These features wait until the upgrade is finished: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
+		fmt.Fprintf(w, "These features cannot be turned on yet: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
 	}
 }
 
