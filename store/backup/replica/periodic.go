@@ -29,6 +29,9 @@ const (
 	discardTimeout = 2 * time.Second
 )
 
+var errBoardGone = errors.New("the keyspace no longer has the board that this node has started with, " +
+	"so the node sends no copy. If the board is lost, stop all nodes and restore it. Otherwise restart this node")
+
 // PeriodicConfig says what a Periodic copies, and where.
 type PeriodicConfig struct {
 	Source     backup.Source
@@ -154,6 +157,9 @@ func (p *Periodic) refuseEmptyBoard(ctx context.Context, c *catalog) error {
 func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, lineage []pebble.Ancestor) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
+	if err := p.checkEpoch(ctx); err != nil {
+		return err
+	}
 	m := manifest{
 		Format: format, Lineage: lineage, Keys: p.config.Keys,
 		Summary: p.config.Describe(ctx), CreatedMs: p.config.Meta.CreatedAtMs,
@@ -163,6 +169,9 @@ func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, 
 		return err
 	}
 	defer func() { err = errors.Join(err, release()) }()
+	if err := p.checkEpoch(ctx); err != nil {
+		return err
+	}
 	m.Files, err = p.sendFiles(ctx, at, files)
 	if err == nil && p.config.Now().Sub(at) > copyTimeout { // timers stand still while a machine is suspended
 		err = fmt.Errorf("the copy has taken over %v", copyTimeout)
@@ -178,6 +187,16 @@ func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, 
 	// The files stay if this fails, because the base may have arrived all the same.
 	name := nameObject(p.run, at, formatRange(position, position), kindBase)
 	_, err = put(ctx, p.config.Bucket, name, bytes.NewReader(content), int64(len(content)))
+	return err
+}
+
+// checkEpoch fails unless the store still has the board that the node has started with.
+// A keyspace can be dropped and created again. Copies of the new, empty board would let the good ones expire.
+func (p *Periodic) checkEpoch(ctx context.Context) error {
+	meta, err := p.config.Source.Store.Meta(ctx)
+	if errors.Is(err, store.ErrNotFound) || err == nil && meta.Epoch != p.config.Meta.Epoch {
+		return errBoardGone
+	}
 	return err
 }
 

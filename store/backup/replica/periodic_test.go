@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/mem"
 )
 
 // clusterNode sends full copies of a server's store, which stands for the keyspace.
@@ -237,4 +238,29 @@ func TestPeriodicNoticesARehearsal(t *testing.T) {
 	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: confirm}))
 	s.wantWholeCopies(2)
 	s.wantRestored(RestoreOptions{}, 2, 2)
+}
+
+// Copies of a keyspace that was dropped and created again must not take the place of the good ones.
+func TestPeriodicRefusesARecreatedKeyspace(t *testing.T) {
+	for name, recreate := range map[string]func(*clusterNode){
+		"no board":      func(n *clusterNode) { n.config.Source.Store = mem.New() },
+		"another board": func(n *clusterNode) { n.config.Source.Store = n.start(n.newDir()).store },
+		"during the copy": func(n *clusterNode) {
+			n.config.Describe = func(context.Context) *Summary {
+				n.config.Source.Store = n.start(n.newDir()).store
+				return nil
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, n := newCluster(t)
+			recreate(n)
+			s.advance(30 * day)
+			if err := n.Round(t.Context()); !errors.Is(err, errBoardGone) {
+				t.Errorf("got %v, want errBoardGone", err)
+			}
+			s.wantWholeCopies(1)
+			s.wantRestored(RestoreOptions{}, 1, 1)
+		})
+	}
 }
