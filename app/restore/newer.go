@@ -102,7 +102,7 @@ func (n *newerBoards) addReplacedStore(
 	if st := req.Replaced(ctx, m, meta.CreatedAtMs); st != nil {
 		n.boards = append(n.boards, newerBoard{Store: st, isReplaced: true})
 	}
-	return nil
+	return ctx.Err()
 }
 
 func (n *newerBoards) hasReplaced() bool {

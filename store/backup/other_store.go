@@ -122,6 +122,9 @@ func (l *Load) Run(ctx context.Context, from store.Store) error {
 		err = l.Complete(loadedBoard{l.To, meta})
 	}
 	if err == nil {
+		err = ctx.Err() // Complete may have skipped what it could no longer read
+	}
+	if err == nil {
 		err = l.To.FinishRestore(ctx, id, meta)
 	}
 	if err != nil && !errors.Is(err, store.ErrExists) && !errors.Is(err, store.ErrFormat) {

@@ -88,6 +88,9 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*co
 	}
 }
 
+// errNoSession begins the error of a session that did not open. The hosts follow.
+var errNoSession = errors.New("cassandra: cannot use any of")
+
 // openSession first gives each contact point only shortTimeout, because the driver tries them one after the other. If
 // that was too short, it tries again with the whole timeout.
 func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
@@ -103,7 +106,7 @@ func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) 
 		err = c.open(d, keyspace, dataCentre)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cassandra: cannot use any of %s: %s", strings.Join(cfg.Hosts, ", "), c.explainOpen(err))
+		return nil, fmt.Errorf("%w %s: %s", errNoSession, strings.Join(cfg.Hosts, ", "), c.explainOpen(err))
 	}
 	return c, nil
 }
@@ -165,7 +168,13 @@ func (c *connection) nameHost(err error) error {
 }
 
 // describe returns the error of a request in one line, with its host.
-func (c *connection) describe(err error) string { return oneLine(c.nameHost(err).Error()) }
+func (c *connection) describe(err error) error { return oneLineError{c.nameHost(err)} }
+
+// oneLineError wraps an error, and prints it in one line.
+type oneLineError struct{ cause error }
+
+func (e oneLineError) Error() string { return oneLine(e.cause.Error()) }
+func (e oneLineError) Unwrap() error { return e.cause }
 
 // connectHints maps parts of the driver's error messages to advice. The driver has no typed errors for these.
 var connectHints = []struct{ match, hint string }{

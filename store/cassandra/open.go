@@ -70,7 +70,7 @@ func (s *Store) prepare(ctx context.Context) error {
 	for _, err := range errs {
 		if err != nil {
 			hosts := addressesOf(s.session.hosts.all()) // the driver does not say which one it has asked
-			return fmt.Errorf("cassandra: prepare the statements on one of %s: %s", hosts, s.session.describe(err))
+			return fmt.Errorf("cassandra: prepare the statements on one of %s: %w", hosts, s.session.describe(err))
 		}
 	}
 	return nil

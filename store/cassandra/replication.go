@@ -74,7 +74,7 @@ func checkReplication(ctx context.Context, session *connection, cfg *Config, dc 
 	err := session.Query("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", cfg.Keyspace).
 		WithContext(ctx).Consistency(gocql.One).Scan(&replication)
 	if err != nil {
-		return fmt.Errorf("cassandra: read the replication of keyspace %s: %s", cfg.Keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: read the replication of keyspace %s: %w", cfg.Keyspace, session.describe(err))
 	}
 	copies, err := localReplicas(replication, dc)
 	if err != nil {

@@ -104,7 +104,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 			err = agreement.await(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("cassandra: create the schema of keyspace %s: %s", cfg.Keyspace, session.describe(err))
+			return fmt.Errorf("cassandra: create the schema of keyspace %s: %w", cfg.Keyspace, session.describe(err))
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func DropKeyspace(ctx context.Context, cfg Config) error {
 	defer session.Close()
 	err = session.Query("DROP KEYSPACE IF EXISTS " + cfg.Keyspace).WithContext(ctx).Exec()
 	if err != nil {
-		return fmt.Errorf("cassandra: drop keyspace %s: %s", cfg.Keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: drop keyspace %s: %w", cfg.Keyspace, session.describe(err))
 	}
 	return nil
 }
@@ -159,7 +159,7 @@ func findColumns(ctx context.Context, session *connection, keyspace string) (map
 		found[t][c] = typ
 	}
 	if err := it.Close(); err != nil {
-		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %s", keyspace, session.describe(err))
+		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %w", keyspace, session.describe(err))
 	}
 	return found, nil
 }
@@ -169,7 +169,7 @@ func keyspaceExists(ctx context.Context, session *connection, keyspace string) (
 	var name string
 	err := session.Query("SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace).WithContext(ctx).Consistency(gocql.One).Scan(&name)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return false, fmt.Errorf("cassandra: look for keyspace %s: %s", keyspace, session.describe(err))
+		return false, fmt.Errorf("cassandra: look for keyspace %s: %w", keyspace, session.describe(err))
 	}
 	return err == nil, nil
 }
@@ -215,7 +215,7 @@ func checkSchemaVersion(ctx context.Context, session *connection, keyspace strin
 	err := session.Query("SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?", keyspace, boardID).
 		WithContext(ctx).Consistency(gocql.One).Scan(&comment)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %s", keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %w", keyspace, session.describe(err))
 	}
 	var version int
 	if _, err := fmt.Sscanf(comment, schemaComment, &version); err != nil || version == schemaVersion {

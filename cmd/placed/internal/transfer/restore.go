@@ -75,10 +75,15 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 		return err
 	}
 	defer st.Close()
-	old := oldKeyspace{flags: c.storeFlags, target: st, from: from, stderr: s.Err}
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	old := oldKeyspace{flags: c.storeFlags, target: st, from: from, stderr: s.Err, abort: abort}
 	request.Replaced = old.open
 	result, err := restore.IntoStore(ctx, request, keyspace{st}, from.bar.showCopy)
 	from.bar.clear()
+	if cause := context.Cause(ctx); errors.Is(cause, errOldKeyspaceAway) {
+		return cause
+	}
 	if errors.Is(err, store.ErrExists) {
 		return c.boardExistsError()
 	}
@@ -89,7 +94,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(result.Manifest.AtMs), c.serveFlags())
 	if !c.Exact {
-		fmt.Fprintln(s.Out, old.describe())
+		fmt.Fprintln(s.Out, old.describe(&result.Report))
 	}
 	c.printReport(s.Out, &result, from)
 	return c.restoreKeys(ctx, s, st, from.keys, "")

@@ -1,0 +1,32 @@
+package cassandra
+
+import (
+	"errors"
+	"io"
+	"net"
+	"slices"
+
+	"github.com/gocql/gocql"
+)
+
+// temporaryCodes are Cassandra's answers while nodes are down, starting or busy.
+var temporaryCodes = []int{
+	gocql.ErrCodeUnavailable, gocql.ErrCodeOverloaded, gocql.ErrCodeBootstrapping,
+	gocql.ErrCodeReadTimeout, gocql.ErrCodeWriteTimeout, gocql.ErrCodeCASWriteUnknown,
+}
+
+// noAnswerErrors mean that Cassandra has not answered.
+var noAnswerErrors = []error{
+	errNoSession, io.EOF, io.ErrUnexpectedEOF, gocql.ErrTimeoutNoResponse, gocql.ErrNoStreams,
+	gocql.ErrConnectionClosed, gocql.ErrNoConnections, gocql.ErrNoConnectionsStarted,
+}
+
+// IsTemporary reports whether Open or a read has failed because Cassandra was unreachable, busy or without a quorum.
+// It is false for a missing permission, a missing table and damaged data.
+func IsTemporary(err error) bool {
+	if answer, answered := errors.AsType[gocql.RequestError](err); answered {
+		return slices.Contains(temporaryCodes, answer.Code())
+	}
+	_, isNetwork := errors.AsType[net.Error](err)
+	return isNetwork || slices.ContainsFunc(noAnswerErrors, func(target error) bool { return errors.Is(err, target) })
+}
