@@ -74,7 +74,6 @@ func TestClusterBackup(t *testing.T) {
 		dir := t.TempDir()
 		output = restoreOutput(t, append([]string{folder, "--create-schema", "--data-dir", dir}, keyspace...)...)
 		wantLacks(t, output, "session key")
-		wantLacks(t, output, "from another restore")
 		s := serveFirstNode(t, keyspace, "--data-dir", dir, "--backup-to", folder)
 		s.wantProtections(true, false)
 		var events []board.FinishedEvent
@@ -100,5 +99,5 @@ func TestClusterBackup(t *testing.T) {
 
 	runCQL(t, "DROP KEYSPACE "+keyspaceIn(next))
 	output, _ = restore(next)
-	wantContains(t, output, "found no old keyspace", endOfProtections)
+	wantContains(t, output, "found no old keyspace", keyspaceIn(old)+" also has this board", endOfProtections)
 }

@@ -30,5 +30,5 @@ func TestAnArchiveKeepsTheProtectionsOfItsKeyspace(t *testing.T) {
 	s = serve(t, exact[:len(exact)-1]...)
 	wantLacks(t, s.mustCtl("ban", "list").stdout, "troll")
 	wantContains(t, restoreOutput(t, slices.Concat(restore, newKeyspace(t))...), "bans and unbans: 1",
-		"from the old keyspace "+keyspaceIn(old), keyspaceIn(exact)+" has this board from another restore")
+		"from the old keyspace "+keyspaceIn(old), keyspaceIn(exact)+" also has this board")
 }

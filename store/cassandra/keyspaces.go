@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/gocql/gocql"
 
@@ -15,16 +14,15 @@ import (
 const (
 	boardTables = "SELECT keyspace_name FROM system_schema.columns " +
 		"WHERE table_name = 'board' AND column_name = 'created_at_ms' ALLOW FILTERING"
-	boardIdentity = "SELECT epoch, created_at_ms, WRITETIME(epoch) FROM KEYSPACE.board WHERE id = ?"
+	boardIdentity = "SELECT epoch, created_at_ms FROM KEYSPACE.board WHERE id = ?"
 )
 
 // OtherBoard describes the board in another keyspace of the same Cassandra.
 type OtherBoard struct {
 	Keyspace    string
-	Epoch       uint64    // see store.Meta
-	CreatedAtMs int64     // see store.Meta
-	Since       time.Time // when the keyspace got the board
-	Err         error     // why only Keyspace is known
+	Epoch       uint64 // see store.Meta
+	CreatedAtMs int64  // see store.Meta
+	Err         error  // why only Keyspace is known
 }
 
 // OtherBoards returns the boards in the other keyspaces, sorted by keyspace. It reads one row of each.
@@ -53,11 +51,11 @@ func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) 
 
 func (s *Store) readOtherBoard(ctx context.Context, keyspace string) OtherBoard {
 	b := OtherBoard{Keyspace: keyspace}
-	var epoch, writtenMicros int64
+	var epoch int64
 	stmt := strings.Replace(boardIdentity, "KEYSPACE", keyspace, 1)
 	b.Err = s.request(ctx, opMeta, "read the board's description", func() error {
-		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs, &writtenMicros)
+		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs)
 	})
-	b.Epoch, b.Since = uint64(epoch), time.UnixMicro(writtenMicros)
+	b.Epoch = uint64(epoch)
 	return b
 }

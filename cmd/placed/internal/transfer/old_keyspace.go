@@ -17,8 +17,9 @@ var errOldKeyspaceAway = errors.New("the restore has stopped, because it cannot 
 
 // oldKeyspace finds the keyspace that a restore replaces, for its protections.
 //
-// That is the one with the epoch of the backup's newest copy. A keyspace from a later restore may be a rehearsal or
-// another event, whose roles and unbans must not reach this board. So the restore only names it.
+// That is the one with the epoch of the backup's newest copy. Another keyspace of the board may be a rehearsal or
+// another event, whose roles and unbans must not reach this board. It may also be the real board, if a rehearsal has
+// sent the newest copy. So the restore names it, but does not read it.
 type oldKeyspace struct {
 	flags  storeFlags
 	target *cassandra.Store
@@ -60,8 +61,8 @@ func (k *oldKeyspace) choose(boards []cassandra.OtherBoard, newest backup.Manife
 			unreadable = append(unreadable, b)
 		case fmt.Sprintf("%016x", b.Epoch) == newest.Epoch:
 			name = b.Keyspace
-		case b.CreatedAtMs == createdAtMs && b.Since.After(newest.At()):
-			k.from.unreadf("Keyspace %s has this board from another restore. This restore has not read it.", b.Keyspace)
+		case b.CreatedAtMs == createdAtMs:
+			k.from.unreadf("Keyspace %s also has this board. The restore has not read it.", b.Keyspace)
 		}
 	}
 	if name == "" {
