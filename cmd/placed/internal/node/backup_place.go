@@ -22,6 +22,8 @@ const (
 
 	sameDiskWarning = "the backup is on the same disk as the board, so it does not protect against losing that disk. " +
 		"If its own disk is not mounted, mount it. Otherwise set --backup-to to a bucket, or to a folder on another disk"
+	unmountedWarning = "the backup's folder is no longer mounted, so this node's copies would stay on its own disk. " +
+		"Mount the folder again"
 )
 
 // openBackupKey opens the key before the board loads, because a memory limit may have no room for both.
@@ -38,7 +40,7 @@ func (n *Node) openBackupKey(ctx context.Context) error {
 // placeWatch is what a node has learned about the place of its backup.
 type placeWatch struct {
 	looking  atomic.Bool // a look at the folder has not returned
-	sameDisk atomic.Bool // the folder is on the board's disk
+	sameDisk atomic.Bool // the folder is on the disk of the data directory, and should not be
 	versions atomic.Bool // the bucket keeps deleted objects
 
 	otherDiskAt atomic.Pointer[time.Time] // when the folder was last seen on another disk; nil if never
@@ -82,22 +84,29 @@ func (n *Node) inspectBackupPlace(ctx context.Context) {
 		}
 	}
 	note(&watch.versions, bucket.KeepsVersions(ctx, n.backup.bucket), bucket.VersionsWarning)
-	if n.config.Store == storeCassandra { // the board is not on this disk, and setupJudge finds a lost mount
-		return
-	}
 	watch.look(ctx, func() {
 		sameDisk := datadir.SameDisk(location, n.config.DataDir)
-		note(&watch.sameDisk, sameDisk, sameDiskWarning)
+		// A board on Cassandra is not on this disk. There, only a folder that has left another disk is a fault.
+		isFault := sameDisk && (n.config.Store != storeCassandra || watch.otherDiskAt.Load() != nil)
+		note(&watch.sameDisk, isFault, n.diskWarning())
 		if _, err := os.Stat(location); err == nil && !sameDisk {
 			watch.otherDiskAt.Store(new(time.Now()))
 		}
 	})
 }
 
+// diskWarning is the warning for a folder on the disk of the data directory.
+func (n *Node) diskWarning() string {
+	if n.config.Store == storeCassandra {
+		return unmountedWarning
+	}
+	return sameDiskWarning
+}
+
 // backupPlaceWarnings says why the place of the backup is a poor choice.
 func (n *Node) backupPlaceWarnings() (warnings []string) {
 	if n.backup.place.sameDisk.Load() {
-		warnings = append(warnings, sameDiskWarning)
+		warnings = append(warnings, n.diskWarning())
 	}
 	if n.backup.place.versions.Load() {
 		warnings = append(warnings, bucket.VersionsWarning)

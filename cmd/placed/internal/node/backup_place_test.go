@@ -10,11 +10,13 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/tests3"
 	"github.com/placed-board/placed/store/backup/bucket"
+	"github.com/placed-board/placed/store/backup/replica"
 )
 
 // Erased names stay in a bucket with versioning.
@@ -87,6 +89,31 @@ func testKeyIsOpened(t *testing.T) {
 		err = n.openBackupKey(t.Context())
 		if keys, _ := filepath.Glob(filepath.Join(folder, "encryption", "*")); err != nil || len(keys) != wantKeys {
 			t.Errorf("with the limit %v: got the keys %q and %v, want %d", limit, keys, err, wantKeys)
+		}
+	}
+}
+
+// Copies into a bare mount point succeed, so nothing else tells a lone node, or raises the webhook's alarm.
+func TestLostMountOnCassandra(t *testing.T) { synctest.Test(t, testLostMount) }
+
+func testLostMount(t *testing.T) {
+	n := &Node{config: Config{Store: storeCassandra}, log: slog.New(slog.DiscardHandler)}
+	var err error
+	n.backup.bucket, err = bucket.Open(t.TempDir(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sameDisk, otherDisk := t.TempDir(), "missing" // a missing directory shares no disk with the folder
+	for i, step := range []struct {
+		dataDir string
+		isLost  bool
+	}{{sameDisk, false}, {otherDisk, false}, {sameDisk, true}, {otherDisk, false}} {
+		n.config.DataDir = step.dataDir
+		n.inspectBackupPlace(t.Context())
+		time.Sleep(2 * backupGrace)
+		status, warnings := n.describeBackup(replica.Status{Newest: time.Now()}), n.backupPlaceWarnings()
+		if status.Failing != step.isLost || (len(warnings) > 0) != step.isLost {
+			t.Errorf("step %d: got %+v and the warnings %q", i, status, warnings)
 		}
 	}
 }

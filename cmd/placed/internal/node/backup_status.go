@@ -115,6 +115,9 @@ func (n *Node) describeBackup(s replica.Status) *board.BackupStatus {
 	if s.Err != nil {
 		status.Error = fileerr.Explain(s.Err).Error()
 	}
+	if n.config.Store == storeCassandra && n.backup.place.unmountedFor() > backupGrace {
+		status.Failing, status.Error = true, unmountedWarning
+	}
 	return status
 }
 
