@@ -59,6 +59,7 @@ type Periodic struct {
 	config      PeriodicConfig
 	run         string
 	send, clean task // only Round uses them
+	hasSentKeys bool // this process has sent a copy; only Round uses it
 
 	sent atomic.Int64 // bytes
 
@@ -108,7 +109,9 @@ func (p *Periodic) isCopyDue(now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	found := p.state.findings
-	return found.damage != nil || found.isContinued || now.Sub(found.newest) >= p.config.Every
+	// Other keys cause one copy at most. Otherwise two jobs nodes with different keys would copy without end.
+	hasNewKeys := found.hasOtherKeys && !p.hasSentKeys
+	return found.damage != nil || found.isContinued || hasNewKeys || now.Sub(found.newest) >= p.config.Every
 }
 
 // sendIfStillDue looks at the bucket first, because another node may have sent the copy.
@@ -128,6 +131,7 @@ func (p *Periodic) sendIfStillDue(ctx context.Context) error {
 	if err := p.sendCopy(ctx, at, position, before.lineage); err != nil {
 		return err
 	}
+	p.hasSentKeys = true
 	after, err := p.check(ctx)
 	switch {
 	case err != nil:

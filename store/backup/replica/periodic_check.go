@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"io"
@@ -18,13 +19,14 @@ const clockTolerance = time.Minute
 
 // findings are the result of a check.
 type findings struct {
-	at          time.Time         // when the check began
-	newest      time.Time         // of the board's newest whole copy; zero if there is none
-	damage      error             // of a newer copy than that
-	future      string            // the name of a base that is ahead of the clock, or ""
-	isContinued bool              // a restored board has taken this one's place, so a restore would choose that
-	lineage     []pebble.Ancestor // for the next copy
-	others      []Board
+	at           time.Time         // when the check began
+	newest       time.Time         // of the board's newest whole copy; zero if there is none
+	damage       error             // of a newer copy than that
+	future       string            // the name of a base that is ahead of the clock, or ""
+	isContinued  bool              // a restored board has taken this one's place, so a restore would choose that
+	hasOtherKeys bool              // the newest copy's keys differ from this node's
+	lineage      []pebble.Ancestor // for the next copy
+	others       []Board
 }
 
 // listing is a catalog with its findings.
@@ -144,7 +146,7 @@ func (p *Periodic) checkFiles(ctx context.Context, c *catalog, base object) erro
 	return nil
 }
 
-// findBoards sets lineage, isContinued and others.
+// findBoards sets lineage, hasOtherKeys, isContinued and others.
 func (p *Periodic) findBoards(ctx context.Context, l *listing) error {
 	c := l.catalog
 	boards, err := c.boards(ctx)
@@ -155,6 +157,7 @@ func (p *Periodic) findBoards(ctx context.Context, l *listing) error {
 	m, err := c.newestManifest(ctx, own)
 	if m != nil {
 		l.lineage = m.Lineage
+		l.hasOtherKeys = !maps.EqualFunc(m.Keys, p.config.Keys, bytes.Equal)
 	} else if err == nil {
 		l.lineage, err = p.firstLineage(ctx, c, boards)
 	}

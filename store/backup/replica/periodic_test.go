@@ -264,3 +264,15 @@ func TestPeriodicRefusesARecreatedKeyspace(t *testing.T) {
 		})
 	}
 }
+
+// A restore must not bring back a session key that was replaced. Nodes that disagree must not fill the bucket.
+func TestPeriodicCopiesANewKeyOnce(t *testing.T) {
+	s, first := newCluster(t)
+	second := s.addNode()
+	second.config.Keys = map[string][]byte{"session-key": []byte("a new key")}
+	for range 3 {
+		second.workAfter(time.Second)
+		first.workAfter(time.Second)
+		s.wantWholeCopies(2)
+	}
+}
