@@ -100,7 +100,7 @@ func TestPeriodicKeepsADayAndAWeek(t *testing.T) {
 	for range 26 {
 		n.workAfter(time.Hour)
 	}
-	s.wantWholeCopies(recentCopies + keepDays - 1) // the recent ones cover yesterday too
+	s.wantWholeCopies(24 + keepDays - 1) // the hourly copies cover yesterday too
 }
 
 // The node dies at each of its requests in turn, during a copy and the clean-up after it.
@@ -275,4 +275,17 @@ func TestPeriodicCopiesANewKeyOnce(t *testing.T) {
 		first.workAfter(time.Second)
 		s.wantWholeCopies(2)
 	}
+}
+
+// With a short interval, a host must still be able to go back to any hour of the last day.
+func TestPeriodicKeepsACopyOfEachHour(t *testing.T) {
+	s, n := newCluster(t)
+	n.config.Every = 6 * time.Minute
+	start := s.clock()
+	for range 40 {
+		s.commit()
+		n.workAfter(n.config.Every)
+	}
+	s.wantRestored(RestoreOptions{At: start.Add(time.Hour)}, 2, 11)
+	s.wantWholeCopies(1 + 3 + 11) // the first copy, one for each of three hours, and all of the last hour
 }

@@ -6,11 +6,9 @@ import (
 	"time"
 )
 
-// This file applies the rule of thin.go to full copies.
+// This file applies the rule of thin.go to full copies. They are large, so the last day keeps only one for each hour.
 
 const (
-	// recentCopies is how many full copies of the last day stay, besides those that a restore may be reading.
-	recentCopies = 24
 	// leftoverAge is the age at which a file without a base is deleted. A node may still be sending a younger copy.
 	leftoverAge = day
 	// cleanEvery is the time between two clean-ups.
@@ -44,10 +42,13 @@ func (p *Periodic) cleanUpIfDue(ctx context.Context) {
 // periodicGarbage returns what the rule does not keep of a board's runs, oldest first.
 // A base comes before its files, so that an interruption leaves no damaged copy.
 func (c *catalog) periodicGarbage(ctx context.Context, runs []*run, now time.Time) ([]object, error) {
-	copies := copiesOf(runs...)
-	recent := copies[max(len(copies)-recentCopies, 0):]
+	hourOf := func(o object) int64 { return o.at.Truncate(time.Hour).Unix() }
+	lastOfHour := map[int64]object{}
+	for _, o := range copiesOf(runs...) {
+		lastOfHour[hourOf(o)] = o
+	}
 	garbage := slices.DeleteFunc(expired(runs, now), func(o object) bool {
-		return isPeriodic(o.run) && now.Sub(o.at) <= day && slices.Contains(recent, o)
+		return isPeriodic(o.run) && now.Sub(o.at) < day && lastOfHour[hourOf(o)] == o
 	})
 	for _, r := range c.runs {
 		if !slices.Contains(runs, r) && r.isAbandoned(now) {
