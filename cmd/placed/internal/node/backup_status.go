@@ -54,8 +54,11 @@ func (n *Node) lateBackupWarning() string {
 	if n.config.Store != storeCassandra {
 		return "the continuous backup is over a minute late, because its requests take too long"
 	}
-	return fmt.Sprintf("the cluster's backup has no copy from the last %v. "+
-		"If no other warning says why, the copies take too long: raise --backup-to-every", n.behindLimit())
+	advice := "If no other warning says why, the copies take too long: raise --backup-to-every"
+	if time.Since(n.startedAt) < n.config.Continuous.Every+backupGrace {
+		advice = "If all nodes were stopped, wait for the first copy since their start"
+	}
+	return fmt.Sprintf("the cluster's backup has no copy from the last %v. %s", n.behindLimit(), advice)
 }
 
 // behindLimit is how far the backup may be behind. A full copy may take a second interval to arrive.
