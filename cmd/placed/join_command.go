@@ -32,8 +32,8 @@ var (
 		"unlimited", "connections-per-address", "requests-per-second", "sign-ins-per-hour", "messages-per-second",
 	}
 	boardFlagPrefixes = []string{"jwt-", "captcha-", "cassandra-"}
-	// cassandraFlags count as boardFlags on Cassandra. Edges refuse them.
-	cassandraFlags = []string{"backup-to", "backup-to-every", "backup-passphrase-file"}
+	// clusterBackupFlags are in the join command only on Cassandra, because edges refuse them.
+	clusterBackupFlags = []string{"backup-to", "backup-to-every", "backup-passphrase-file"}
 )
 
 // boardVariables hold other secrets that all nodes need. The join command only names them.
@@ -49,7 +49,7 @@ type sharedSetup struct {
 func newSharedSetup(parsed *kong.Context, given map[string]bool, store string) (s sharedSetup) {
 	names := boardFlags
 	if store == "cassandra" {
-		names = slices.Concat(names, cassandraFlags)
+		names = slices.Concat(names, clusterBackupFlags)
 	}
 	for _, flag := range parsed.Flags() {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(flag.Name, prefix) }

@@ -142,5 +142,6 @@ type loadedBoard struct {
 // Meta implements store.Store.
 func (b loadedBoard) Meta(context.Context) (store.Meta, error) { return b.meta, nil }
 
-// Health implements store.Store. The target reports an unfinished restore as a failure, which is meant for nodes.
+// Health implements store.Store. It always reports a healthy store, so that the restore's own actors can work.
+// The target itself reports a failure until the restore has finished, to keep nodes from serving the board.
 func (loadedBoard) Health(context.Context) store.Health { return store.Health{} }

@@ -42,7 +42,8 @@ type PeriodicConfig struct {
 	Keys       map[string][]byte              // secrets that a restore returns, by file name
 	Describe   func(context.Context) *Summary // may return nil
 
-	// MayCopy and MayDelete report whether this node is the one to do that, and whether its clock was right just now.
+	// MayCopy and MayDelete report whether this node may send copies, and delete old ones.
+	// Only the jobs node may, and only while the other nodes accept its clock.
 	MayCopy, MayDelete func() bool
 
 	Log *slog.Logger
@@ -79,7 +80,7 @@ func NewPeriodic(config PeriodicConfig) *Periodic {
 		config: config, run: epoch + "/" + epoch,
 		send: task{pauseMax: basePauseMax}, clean: task{pauseMax: cleanPauseMax},
 		checking: semaphore.NewWeighted(1), manifests: map[string]*manifest{}, readBack: map[object]error{},
-		state: periodicState{uncopiedAt: config.Now()},
+		state: periodicState{noCopySince: config.Now()},
 	}
 }
 
@@ -111,7 +112,7 @@ func (p *Periodic) isCopyDue(now time.Time) bool {
 	found := p.state.findings
 	// Other keys cause one copy at most. Otherwise two jobs nodes with different keys would copy without end.
 	hasNewKeys := found.hasOtherKeys && !p.hasSentKeys
-	return found.damage != nil || found.isContinued || hasNewKeys || now.Sub(found.newest) >= p.config.Every
+	return found.damage != nil || found.isSuperseded || hasNewKeys || now.Sub(found.newest) >= p.config.Every
 }
 
 // sendIfStillDue looks at the bucket first, because another node may have sent the copy.
@@ -138,7 +139,7 @@ func (p *Periodic) sendIfStillDue(ctx context.Context) error {
 		return err
 	case after.damage != nil:
 		return fmt.Errorf("%s: the new copy cannot be restored: %w", p.config.Bucket, after.damage)
-	case after.newest.Before(at) || after.isContinued:
+	case after.newest.Before(at) || after.isSuperseded:
 		return fmt.Errorf("%s does not list the new copy as the newest", p.config.Bucket)
 	}
 	p.config.Log.Info("sent a copy of the board to the backup", "ms", p.config.Now().Sub(at).Milliseconds())

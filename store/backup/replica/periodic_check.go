@@ -21,9 +21,9 @@ const clockTolerance = time.Minute
 type findings struct {
 	at           time.Time         // when the check began
 	newest       time.Time         // of the board's newest whole copy; zero if there is none
-	damage       error             // of a newer copy than that
+	damage       error             // why a copy after the newest whole one cannot be restored
 	future       string            // the name of a base that is ahead of the clock, or ""
-	isContinued  bool              // a restored board has taken this one's place, so a restore would choose that
+	isSuperseded bool              // a restore would choose another board, which was restored from this board
 	hasOtherKeys bool              // the newest copy's keys differ from this node's
 	lineage      []pebble.Ancestor // for the next copy
 	others       []Board
@@ -38,7 +38,7 @@ type listing struct {
 // periodicState is what Periodic.Status needs.
 type periodicState struct {
 	findings                    findings  // of the last check that succeeded
-	uncopiedAt                  time.Time // since when no whole copy is known
+	noCopySince                 time.Time // the node's start, or the last check that found a whole copy
 	checkErr, sendErr, cleanErr error
 }
 
@@ -49,7 +49,7 @@ func (p *Periodic) Status() Status {
 	state, found, now := p.state, p.state.findings, p.config.Now()
 	return Status{
 		Board: epochOf(p.run), Newest: found.newest, Checked: found.at,
-		Behind:  max(now.Sub(cmp.Or(found.newest, state.uncopiedAt)), time.Millisecond),
+		Behind:  max(now.Sub(cmp.Or(found.newest, state.noCopySince)), time.Millisecond),
 		Overdue: !found.newest.IsZero() && now.Sub(found.at) > checkValid,
 		Err:     cmp.Or(state.sendErr, state.checkErr, found.damage), CleanErr: state.cleanErr,
 		Others: found.others, Future: found.future, Sent: p.sent.Load(),
@@ -79,7 +79,7 @@ func (p *Periodic) check(ctx context.Context) (listing, error) {
 	}
 	p.state.findings = l.findings
 	if !l.newest.IsZero() {
-		p.state.uncopiedAt = l.at
+		p.state.noCopySince = l.at
 	}
 	return l, nil
 }
@@ -146,7 +146,7 @@ func (p *Periodic) checkFiles(ctx context.Context, c *catalog, base object) erro
 	return nil
 }
 
-// findBoards sets lineage, hasOtherKeys, isContinued and others.
+// findBoards sets lineage, hasOtherKeys, isSuperseded and others.
 func (p *Periodic) findBoards(ctx context.Context, l *listing) error {
 	c := l.catalog
 	boards, err := c.boards(ctx)
@@ -161,10 +161,10 @@ func (p *Periodic) findBoards(ctx context.Context, l *listing) error {
 	} else if err == nil {
 		l.lineage, err = p.firstLineage(ctx, c, boards)
 	}
-	l.isContinued = own.end > 0
+	l.isSuperseded = own.end > 0
 	for _, b := range boards {
 		if b.head == own {
-			l.isContinued = false
+			l.isSuperseded = false
 		} else if own.end > 0 {
 			l.others = append(l.others, Board{ID: b.id, Newest: b.head.last})
 		}

@@ -27,8 +27,8 @@ func (p *Periodic) cleanUpIfDue(ctx context.Context) {
 	}
 	p.clean.due = now.Add(cleanEvery)
 	l, err := p.check(ctx)
-	// Unless a restore would get this board's newest copy, the older ones may be all that is left.
-	if err != nil || l.newest.IsZero() || l.damage != nil || l.future != "" || l.isContinued {
+	// Delete only if the newest copy is whole and a restore would choose it. Otherwise the old copies may be needed.
+	if err != nil || l.newest.IsZero() || l.damage != nil || l.future != "" || l.isSuperseded {
 		return
 	}
 	c := l.catalog

@@ -36,8 +36,8 @@ type setupFacts struct {
 
 	inCluster bool
 	others    map[string]app.BackupSetup // by address
-	silent    []string                   // the other members: they are starting, or an older release is involved
-	jobsNode  string
+	silent    []string                   // members without a report; they are starting, or some node is too old
+	jobsNode  string                     // its address
 }
 
 // setupJudge turns facts into a warning. It remembers how long they have lasted.
