@@ -29,6 +29,9 @@ const (
 	discardTimeout = 2 * time.Second
 )
 
+var errBoardGone = errors.New("the keyspace no longer has the board that this node has started with, " +
+	"so the node sends no copy. If the board is lost, stop all nodes and restore it. Otherwise restart this node")
+
 // PeriodicConfig says what a Periodic copies, and where.
 type PeriodicConfig struct {
 	Source     backup.Source
@@ -39,7 +42,8 @@ type PeriodicConfig struct {
 	Keys       map[string][]byte              // secrets that a restore returns, by file name
 	Describe   func(context.Context) *Summary // may return nil
 
-	// MayCopy and MayDelete report whether this node is the one to do that, and whether its clock was right just now.
+	// MayCopy and MayDelete report whether this node may send copies, and delete old ones.
+	// Only the jobs node may, and only while the other nodes accept its clock.
 	MayCopy, MayDelete func() bool
 
 	Log *slog.Logger
@@ -56,6 +60,7 @@ type Periodic struct {
 	config      PeriodicConfig
 	run         string
 	send, clean task // only Round uses them
+	hasSentKeys bool // this process has sent a copy; only Round uses it
 
 	sent atomic.Int64 // bytes
 
@@ -75,7 +80,7 @@ func NewPeriodic(config PeriodicConfig) *Periodic {
 		config: config, run: epoch + "/" + epoch,
 		send: task{pauseMax: basePauseMax}, clean: task{pauseMax: cleanPauseMax},
 		checking: semaphore.NewWeighted(1), manifests: map[string]*manifest{}, readBack: map[object]error{},
-		state: periodicState{uncopiedAt: config.Now()},
+		state: periodicState{noCopySince: config.Now()},
 	}
 }
 
@@ -105,7 +110,9 @@ func (p *Periodic) isCopyDue(now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	found := p.state.findings
-	return found.damage != nil || found.isContinued || now.Sub(found.newest) >= p.config.Every
+	// Other keys cause one copy at most. Otherwise two jobs nodes with different keys would copy without end.
+	hasNewKeys := found.hasOtherKeys && !p.hasSentKeys
+	return found.damage != nil || found.isSuperseded || hasNewKeys || now.Sub(found.newest) >= p.config.Every
 }
 
 // sendIfStillDue looks at the bucket first, because another node may have sent the copy.
@@ -125,13 +132,14 @@ func (p *Periodic) sendIfStillDue(ctx context.Context) error {
 	if err := p.sendCopy(ctx, at, position, before.lineage); err != nil {
 		return err
 	}
+	p.hasSentKeys = true
 	after, err := p.check(ctx)
 	switch {
 	case err != nil:
 		return err
 	case after.damage != nil:
 		return fmt.Errorf("%s: the new copy cannot be restored: %w", p.config.Bucket, after.damage)
-	case after.newest.Before(at) || after.isContinued:
+	case after.newest.Before(at) || after.isSuperseded:
 		return fmt.Errorf("%s does not list the new copy as the newest", p.config.Bucket)
 	}
 	p.config.Log.Info("sent a copy of the board to the backup", "ms", p.config.Now().Sub(at).Milliseconds())
@@ -154,6 +162,9 @@ func (p *Periodic) refuseEmptyBoard(ctx context.Context, c *catalog) error {
 func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, lineage []pebble.Ancestor) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
+	if err := p.checkEpoch(ctx); err != nil {
+		return err
+	}
 	m := manifest{
 		Format: format, Lineage: lineage, Keys: p.config.Keys,
 		Summary: p.config.Describe(ctx), CreatedMs: p.config.Meta.CreatedAtMs,
@@ -163,6 +174,9 @@ func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, 
 		return err
 	}
 	defer func() { err = errors.Join(err, release()) }()
+	if err := p.checkEpoch(ctx); err != nil {
+		return err
+	}
 	m.Files, err = p.sendFiles(ctx, at, files)
 	if err == nil && p.config.Now().Sub(at) > copyTimeout { // timers stand still while a machine is suspended
 		err = fmt.Errorf("the copy has taken over %v", copyTimeout)
@@ -178,6 +192,16 @@ func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, 
 	// The files stay if this fails, because the base may have arrived all the same.
 	name := nameObject(p.run, at, formatRange(position, position), kindBase)
 	_, err = put(ctx, p.config.Bucket, name, bytes.NewReader(content), int64(len(content)))
+	return err
+}
+
+// checkEpoch fails unless the store still has the board that the node has started with.
+// A keyspace can be dropped and created again. Copies of the new, empty board would let the good ones expire.
+func (p *Periodic) checkEpoch(ctx context.Context) error {
+	meta, err := p.config.Source.Store.Meta(ctx)
+	if errors.Is(err, store.ErrNotFound) || err == nil && meta.Epoch != p.config.Meta.Epoch {
+		return errBoardGone
+	}
 	return err
 }
 

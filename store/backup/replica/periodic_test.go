@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/mem"
 )
 
 // clusterNode sends full copies of a server's store, which stands for the keyspace.
@@ -99,7 +100,7 @@ func TestPeriodicKeepsADayAndAWeek(t *testing.T) {
 	for range 26 {
 		n.workAfter(time.Hour)
 	}
-	s.wantWholeCopies(recentCopies + keepDays - 1) // the recent ones cover yesterday too
+	s.wantWholeCopies(24 + keepDays - 1) // the hourly copies cover yesterday too
 }
 
 // The node dies at each of its requests in turn, during a copy and the clean-up after it.
@@ -237,4 +238,54 @@ func TestPeriodicNoticesARehearsal(t *testing.T) {
 	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: confirm}))
 	s.wantWholeCopies(2)
 	s.wantRestored(RestoreOptions{}, 2, 2)
+}
+
+// Copies of a keyspace that was dropped and created again must not take the place of the good ones.
+func TestPeriodicRefusesARecreatedKeyspace(t *testing.T) {
+	for name, recreate := range map[string]func(*clusterNode){
+		"no board":      func(n *clusterNode) { n.config.Source.Store = mem.New() },
+		"another board": func(n *clusterNode) { n.config.Source.Store = n.start(n.newDir()).store },
+		"during the copy": func(n *clusterNode) {
+			n.config.Describe = func(context.Context) *Summary {
+				n.config.Source.Store = n.start(n.newDir()).store
+				return nil
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, n := newCluster(t)
+			recreate(n)
+			s.advance(30 * day)
+			if err := n.Round(t.Context()); !errors.Is(err, errBoardGone) {
+				t.Errorf("got %v, want errBoardGone", err)
+			}
+			s.wantWholeCopies(1)
+			s.wantRestored(RestoreOptions{}, 1, 1)
+		})
+	}
+}
+
+// A restore must not bring back a session key that was replaced. Nodes that disagree must not fill the bucket.
+func TestPeriodicCopiesANewKeyOnce(t *testing.T) {
+	s, first := newCluster(t)
+	second := s.addNode()
+	second.config.Keys = map[string][]byte{"session-key": []byte("a new key")}
+	for range 3 {
+		second.workAfter(time.Second)
+		first.workAfter(time.Second)
+		s.wantWholeCopies(2)
+	}
+}
+
+// With a short interval, a host must still be able to go back to any hour of the last day.
+func TestPeriodicKeepsACopyOfEachHour(t *testing.T) {
+	s, n := newCluster(t)
+	n.config.Every = 6 * time.Minute
+	start := s.clock()
+	for range 40 {
+		s.commit()
+		n.workAfter(n.config.Every)
+	}
+	s.wantRestored(RestoreOptions{At: start.Add(time.Hour)}, 2, 11)
+	s.wantWholeCopies(1 + 3 + 11) // the first copy, one for each of three hours, and all of the last hour
 }
