@@ -61,6 +61,9 @@ func (r *Router) ApplyView() (memberLeft bool) {
 			r.node.Env.Send(pid, ViewChanged{})
 		}
 	}
+	for _, address := range now.restartedSince(before) {
+		r.remote.markOrphans(address)
+	}
 	r.resendOrphans(false /* includeResent */)
 	r.node.Env.After(RegisterAgainMs*time.Millisecond, func() {
 		r.resendOrphans(true /* includeResent */)

@@ -50,6 +50,8 @@ type owners struct {
 	shards  [board.Shards]string
 	regions sync.Map // board.RegionID -> string
 	alive   map[string]bool
+
+	incarnations map[string]uint64 // of the members, by address
 }
 
 func newClusterOwnership(n node.Network) *clusterOwnership {
@@ -60,12 +62,13 @@ func newClusterOwnership(n node.Network) *clusterOwnership {
 
 // refresh reads the newest view and returns the owners before and after.
 func (c *clusterOwnership) refresh() (before, now *owners) {
-	now = &owners{alive: map[string]bool{}}
+	now = &owners{alive: map[string]bool{}, incarnations: map[string]uint64{}}
 	for i := range now.shards {
 		now.shards[i] = c.network.Owner("shard/" + strconv.Itoa(i))
 	}
 	for _, p := range c.network.Peers() {
 		now.alive[p.Address] = true
+		now.incarnations[p.Address] = p.Incarnation
 	}
 	return c.known.Swap(now), now
 }
@@ -78,6 +81,17 @@ func (o *owners) lostMemberSince(before *owners) bool {
 		}
 	}
 	return false
+}
+
+// restartedSince returns the addresses of the members that had another process in an earlier view.
+// A node that restarts quickly may be missing from no view.
+func (o *owners) restartedSince(before *owners) (addresses []string) {
+	for address, incarnation := range o.incarnations {
+		if before.alive[address] && before.incarnations[address] != incarnation {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
 }
 
 // ShardOwner implements Ownership.

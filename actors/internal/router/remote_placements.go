@@ -20,7 +20,7 @@ type remoteStripe struct {
 
 type remotePlacement struct {
 	message   user.PlaceTile
-	to        string // address of the node that got the last copy
+	to        string // address of the node that got the last copy; "" if that process has ended
 	resent    bool   // this node has sent more than one copy
 	hasAnswer bool   // one of those copies is answered, so retrying is up to the client
 }
@@ -102,6 +102,20 @@ func unknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.Pla
 	return board.PlaceOutcome{
 		Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour,
 		WaitMs: min(refusal.WaitMs, user.BusyRetryMs),
+	}
+}
+
+// markOrphans records that the process at an address has ended, although the address is still a member's.
+func (t *remotePlacements) markOrphans(address string) {
+	for i := range t {
+		stripe := &t[i]
+		stripe.mu.Lock()
+		for _, p := range stripe.unanswered {
+			if p.to == address {
+				p.to = ""
+			}
+		}
+		stripe.mu.Unlock()
 	}
 }
 

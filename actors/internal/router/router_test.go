@@ -2,6 +2,7 @@ package router
 
 import (
 	"testing"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/prometheus/client_golang/prometheus"
@@ -24,17 +25,20 @@ type recordingEnv struct {
 
 func (b *recordingEnv) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
 
+func (*recordingEnv) After(time.Duration, func()) {}
+
 func (*recordingEnv) Random() uint64 { return 1 }
 
 // recordingNetwork is a network on which b:1 owns everything. It records the messages sent.
 type recordingNetwork struct {
-	sent []any
+	sent        []any
+	incarnation uint64 // of b:1
 }
 
 func (n *recordingNetwork) Owner(string) string { return "b:1" }
 
 func (n *recordingNetwork) Peers() []node.Peer {
-	return []node.Peer{{Address: "a:1"}, {Address: "b:1", Serving: true}}
+	return []node.Peer{{Address: "a:1"}, {Address: "b:1", Serving: true, Incarnation: n.incarnation}}
 }
 
 func (n *recordingNetwork) Serve(bool) {}
@@ -86,6 +90,24 @@ func TestForwardedOnce(t *testing.T) {
 					t.Errorf("PullBlock.From = %s, want c:1", m.From)
 				}
 			}
+		}
+	}
+}
+
+// TestResendAfterAQuickRestart: a player does not wait for the client's retry, even if no view has missed the owner.
+func TestResendAfterAQuickRestart(t *testing.T) {
+	network := &recordingNetwork{}
+	r := New(&node.State{Env: &recordingEnv{}, Self: coretest.NodeA, Network: network})
+	for range board.Shards {
+		r.Local.Shards = append(r.Local.Shards, actor.NewPID("a:1", "shard"))
+	}
+	request := board.PlaceRequest{User: alice, Nonce: 1}
+	r.remote.add(user.PlaceTile{Request: request, ReplyTo: user.SessionRef{Node: "a:1", Session: 1}}, "b:1")
+	for restarts := range 2 {
+		network.incarnation = uint64(restarts)
+		r.ApplyView()
+		if len(network.sent) != restarts {
+			t.Errorf("after %d restarts, the node has resent %v", restarts, network.sent)
 		}
 	}
 }
