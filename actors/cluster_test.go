@@ -329,8 +329,11 @@ func TestNonMemberJoins(t *testing.T) {
 			t.Errorf("after a commit by a non-member: got %+v, want ready", a.node.Readiness())
 		}
 		a.wantFaults("b cut")
-		n.start(t, "b", nil)
+		b := n.start(t, "b", nil)
 		a.wantFaults()
+		n.locked(func() { b.cut = true })
+		n.announceView()
+		a.wantFaults() // its old commit says nothing about why it has left
 	})
 }
 

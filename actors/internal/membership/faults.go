@@ -80,3 +80,10 @@ func (h *Health) reportNonMember(address string) {
 			"all nodes of a board must join each other (--join)", "node", address)
 	}
 }
+
+// forgetJoinedNonMember ends the report about a node that has become a member. It would return if that node left.
+func (h *Health) forgetJoinedNonMember() {
+	if n := h.nonMember.Load(); n != nil && h.router.Ownership.Alive(n.address) {
+		h.nonMember.CompareAndSwap(n, nil)
+	}
+}

@@ -95,6 +95,7 @@ func (m *Member) ViewChanged() {
 	m.store.ShareSlots(1 + m.node.OthersServing())
 	memberLeft := m.router.ApplyView()
 	m.peers.recordView(m.router.Ownership.Alive)
+	m.health.forgetJoinedNonMember()
 	m.node.Env.Go(func() { m.TakeOver(memberLeft) })
 }
 
