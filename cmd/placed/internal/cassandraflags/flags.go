@@ -114,12 +114,21 @@ func (f *Flags) OpenCassandra(ctx context.Context, log *slog.Logger, metrics pro
 	}
 	if f.CreateSchema {
 		if err := cassandra.CreateSchema(ctx, config); err != nil {
-			return nil, err
+			return nil, explainRefusedConnection(err)
 		}
 	}
 	st, err := cassandra.Open(ctx, config)
-	if err != nil && (strings.Contains(err.Error(), "connection refused") || strings.Contains(err.Error(), "actively refused")) { // Unix, Windows
-		err = fmt.Errorf("%w. Is Cassandra running? Set its address with --cassandra-hosts", err)
+	if err != nil {
+		return nil, explainRefusedConnection(err)
 	}
-	return st, err
+	return st, nil
+}
+
+// explainRefusedConnection adds advice to an error that says that nobody listens.
+func explainRefusedConnection(err error) error {
+	text := err.Error()
+	if strings.Contains(text, "connection refused") || strings.Contains(text, "actively refused") { // Unix, Windows
+		return fmt.Errorf("%w. Is Cassandra running? Set its address with --cassandra-hosts", err)
+	}
+	return err
 }
