@@ -146,6 +146,7 @@ check("an editor erases a tile, and another editor's correction stays", async ()
   const palette = (await adminApi("settings", "GET")).palette.map((e) => e.rgb);
   const picture = { width: 8, height: 1, tiles: Buffer.from([255, ...Array(7).fill(RED)]).toString("base64"), palette };
   await sendAs(tokens.get("Ann"), "PUT", `groups/${id}/templates/${template}`, { version, title, x, y, picture });
+  await waitExactText(follower, "#template-progress", "85 % · 1 to go"); // the next edit deletes this picture
   await editor.click("#template-corrected");
   await editor.click("#group-again");
   ignoreFaults(/409/);
