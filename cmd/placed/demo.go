@@ -56,7 +56,8 @@ func detachDemoFromVariables(parser *kong.Kong) error {
 func (c *demoCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
 	for name, isGiven := range given {
-		if !isGiven || !strings.HasPrefix(name, "cassandra-") && name != "create-schema" {
+		isCassandraFlag := strings.HasPrefix(name, "cassandra-") || name == "create-schema"
+		if !isGiven || !isCassandraFlag {
 			continue
 		}
 		if given["store"] && c.Store != "cassandra" {

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/transport"
 )
 
-// This file runs placed demo --nodes. demo_child.go has the side of the nodes.
+// This file runs placed demo --nodes. Each of its child processes runs demo_child.go.
 
 // demoHeaderTimeout is how long the demo's listeners wait for a request's headers. Then they close the connection.
 const demoHeaderTimeout = 10 * time.Second

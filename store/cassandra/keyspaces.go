@@ -22,7 +22,7 @@ type OtherBoard struct {
 	Keyspace    string
 	Epoch       uint64 // see store.Meta
 	CreatedAtMs int64  // see store.Meta
-	Err         error  // why only Keyspace is known
+	Err         error  // why Epoch and CreatedAtMs could not be read
 }
 
 // OtherBoards returns the boards in the other keyspaces, sorted by keyspace. It reads one row of each.

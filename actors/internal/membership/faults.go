@@ -81,7 +81,8 @@ func (h *Health) reportNonMember(address string) {
 	}
 }
 
-// forgetJoinedNonMember ends the report about a node that has become a member. It would return if that node left.
+// forgetJoinedNonMember ends the report about a node that has become a member.
+// Otherwise the status would call that node cut off if it died soon afterwards.
 func (h *Health) forgetJoinedNonMember() {
 	if n := h.nonMember.Load(); n != nil && h.router.Ownership.Alive(n.address) {
 		h.nonMember.CompareAndSwap(n, nil)

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
 	"github.com/placed-board/placed/transport/admin/mappage"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -110,7 +111,7 @@ func (o *Operators) getReport(w http.ResponseWriter, _ *http.Request) {
 	if o.cluster.config.Cassandra != nil {
 		report.Store = "cassandra"
 	}
-	writeJSON(w, http.StatusOK, "application/json", report)
+	_ = httpjson.Write(w, http.StatusOK, report) // it fails only for values that JSON cannot encode
 }
 
 // postAction adds, kills, freezes or resumes a node.
@@ -151,12 +152,8 @@ func refuse(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 		http.Error(w, p.Error(), p.Status)
 		return
 	}
-	writeJSON(w, p.Status, "application/problem+json", p)
-}
-
-func writeJSON(w http.ResponseWriter, status int, contentType string, body any) {
-	w.Header().Set("Content-Type", contentType)
-	w.Header().Set("Cache-Control", "no-store")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // the client may have left
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.Header().Set("Cache-Control", httpjson.CacheNone)
+	w.WriteHeader(p.Status)
+	_ = json.NewEncoder(w).Encode(p) // the client may have left
 }
