@@ -4,7 +4,6 @@ package scene
 // This file has what they share. The scripts are in held_out_peaceful.go and held_out_attacks.go.
 
 import (
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -54,6 +53,7 @@ type heldOutEvent struct {
 // heldOutScene returns a scene on a square board.
 func heldOutScene(name string, side int, cooldown time.Duration, minutes float64, script func(heldOutEvent)) Scene {
 	return Scene{Name: name, Width: side, Height: side, Script: func(s *Stage) {
+		s.outcome.CooldownMs = cooldown.Milliseconds()
 		script(heldOutEvent{Stage: s, cooldown: cooldown, end: minutes})
 	}}
 }
@@ -146,16 +146,6 @@ func (e heldOutEvent) across(count int, networks ...string) []Person {
 
 func heldOutArea(x, y, width, height int) board.Rect {
 	return board.Rect{X: x, Y: y, Width: width, Height: height}
-}
-
-// heldOutSprite returns a sprite with its corner at a tile. Each of its digits becomes scale x scale tiles.
-func heldOutSprite(sprite string, left, top, scale int) Picture {
-	rows := strings.Fields(sprite)
-	area := heldOutArea(left, top, len(rows[0])*scale, len(rows)*scale)
-	return Shape(area, func(x, y int) (board.Colour, bool) {
-		digit := strings.IndexByte("0123456789abcdef", rows[y/scale][x/scale])
-		return board.Colour(max(digit, 0)), digit >= 0
-	})
 }
 
 // heldOutLandscape returns hills and a sun under a sky.

@@ -26,8 +26,8 @@ func HeldOutPeaceful() []Scene {
 
 func heldOutChatBanner(e heldOutEvent) {
 	banner := heldOutBanner(heldOutArea(80, 90, 45, 19), heldOutPurple, heldOutYellow)
-	e.artists(e.People(10, ""), heldOutSprite(heldOutMushroom, 62, 92, 2))
-	e.artists(e.People(8, ""), heldOutSprite(heldOutInvader, 150, 30, 2))
+	e.artists(e.People(10, ""), sprite(heldOutMushroom, 62, 92, 2))
+	e.artists(e.People(8, ""), sprite(heldOutInvader, 150, 30, 2))
 	e.doodlers(e.People(5, ""), heldOutArea(70, 75, 70, 50))
 	e.strangers(15, 40)
 	viewers := e.across(160, "", "", "", "", "carrier")
@@ -38,7 +38,7 @@ func heldOutNightSky(e heldOutEvent) {
 	mural := heldOutArea(12, 15, 34, 20)
 	class := e.People(27, "school")
 	e.loosely(e.Paint, class[:14], e.eager(0, 9), Sloppy(Draw(heldOutLandscape(mural, heldOutCyan)), 20))
-	e.loosely(e.Paint, class[14:20], e.casual(0, 9), Draw(heldOutSprite(heldOutHeart, 5, 42, 2)))
+	e.loosely(e.Paint, class[14:20], e.casual(0, 9), Draw(sprite(heldOutHeart, 5, 42, 2)))
 	e.doodlers(class[25:], heldOutArea(25, 38, 33, 20))
 	e.loosely(e.Paint, class[:25], e.eager(10, e.end), Sloppy(Draw(heldOutLandscape(mural, Black)), 20))
 }
@@ -51,14 +51,14 @@ func heldOutNewFlag(e heldOutEvent) {
 	e.loosely(e.Paint, members[12:], e.arriving(23, e.end, 2), redraw)
 	// These members have missed the vote, and repair the old flag for a while.
 	e.Paint(members[:3], e.eager(23, 27), Draw(Flag(flag, heldOutBlue, heldOutYellow)))
-	e.artists(e.People(9, ""), heldOutSprite(heldOutSmiley, 82, 60, 2))
+	e.artists(e.People(9, ""), sprite(heldOutSmiley, 82, 60, 2))
 	e.strangers(14, 40)
 }
 
 func heldOutBorderHeart(e heldOutEvent) {
 	left := Flag(heldOutArea(30, 40, 24, 16), heldOutBlue, heldOutYellow)
 	right := Flag(heldOutArea(54, 40, 24, 16), heldOutGreen, heldOutOrange)
-	heart := heldOutSprite(heldOutHeart, 47, 42, 2)
+	heart := sprite(heldOutHeart, 47, 42, 2)
 	for _, flag := range []Picture{left, right} {
 		members := e.People(24, "")
 		e.loosely(e.Paint, members, e.eager(0, 16), Sloppy(Draw(flag), 40))
@@ -73,8 +73,8 @@ func heldOutFinale(e heldOutEvent) {
 	pictures := []Picture{
 		heldOutLandscape(heldOutArea(10, 12, 24, 16), heldOutCyan),
 		Flag(heldOutArea(36, 14, 21, 15), Black, heldOutRed, heldOutYellow),
-		heldOutSprite(heldOutFace, 20, 32, 2),
-		heldOutSprite(heldOutMushroom, 64, 60, 2),
+		sprite(heldOutFace, 20, 32, 2),
+		sprite(heldOutMushroom, 64, 60, 2),
 	}
 	for i, picture := range pictures {
 		group := e.People(18, "")
@@ -90,7 +90,7 @@ func heldOutFinale(e heldOutEvent) {
 
 func heldOutWedding(e heldOutEvent) {
 	guests := e.across(64, "venue", "venue", "venue", "carrier")
-	e.artists(guests[:4], heldOutSprite(heldOutHeart, 15, 8, 3))
+	e.artists(guests[:4], sprite(heldOutHeart, 15, 8, 3))
 	e.loosely(e.Paint, guests[4:14], e.arriving(4, 9, 0.7), Draw(Writing(heldOutArea(7, 30, 36, 5), heldOutRed)))
 	e.loosely(e.Paint, guests[14:54], e.arriving(4, 7, 0.7), Doodle(e.Bounds, heldOutInks...))
 	e.loosely(e.Paint, guests[54:], e.arriving(4, 6, 0.7), Scatter(e.Bounds, heldOutPink, heldOutYellow))
@@ -99,14 +99,14 @@ func heldOutWedding(e heldOutEvent) {
 func heldOutColourGame(e heldOutEvent) {
 	field := heldOutArea(22, 25, 24, 16)
 	north, south := e.People(15, "north office"), e.People(14, "south office")
-	e.artists(e.People(3, "north office"), heldOutSprite(heldOutSmiley, 4, 4, 2))
+	e.artists(e.People(3, "north office"), sprite(heldOutSmiley, 4, 4, 2))
 	e.doodlers(e.People(4, "south office"), heldOutArea(0, 46, 70, 24))
 	e.loosely(e.Paint, north, e.eager(4, 11), Draw(Flag(field, heldOutRed)))
 	e.loosely(e.Paint, south, e.eager(4.5, 11), Draw(Flag(field, heldOutBlue)))
 }
 
 func heldOutWrongTemplate(e heldOutEvent) {
-	right, shifted := heldOutSprite(heldOutMushroom, 45, 45, 3), heldOutSprite(heldOutMushroom, 46, 46, 3)
+	right, shifted := sprite(heldOutMushroom, 45, 45, 3), sprite(heldOutMushroom, 46, 46, 3)
 	helpers := e.People(22, "")
 	e.artists(e.People(12, ""), right)
 	e.loosely(e.Paint, helpers, e.arriving(9, 12, 1), Draw(shifted))
@@ -121,7 +121,7 @@ func heldOutClearing(e heldOutEvent) {
 	e.loosely(e.Paint, e.People(22, ""), e.arriving(0, 8, 3), Doodle(site, heldOutInks...))
 	e.loosely(e.Paint, club, e.eager(15, 18), DrawInOrder(Flag(site, Blank), 30))
 	e.loosely(e.Paint, club, e.eager(18.5, e.end), DrawInOrder(heldOutLandscape(site, heldOutTeal), 60))
-	e.artists(e.People(5, "campus"), heldOutSprite(heldOutCrewmate, 66, 42, 3))
+	e.artists(e.People(5, "campus"), sprite(heldOutCrewmate, 66, 42, 3))
 	e.strangers(6, 20)
 }
 
@@ -130,13 +130,13 @@ func heldOutAnimation(e heldOutEvent) {
 	screen := Flag(heldOutArea(110, 120, 20, 14), Black)
 	crew := e.People(90, "")
 	for frame := range frames {
-		figure := heldOutSprite(heldOutCrewmate, 111+frame%2*8, 122, 2)
+		figure := sprite(heldOutCrewmate, 111+frame%2*8, 122, 2)
 		from := float64(frame) * frameMinutes
 		// Some of the crew leave after each frame, and others join.
 		present := crew[frame*10:][:60]
 		e.Paint(present, e.arriving(from, from+frameMinutes-1, 1), Draw(heldOutOverlay(screen, figure)))
 	}
-	e.artists(e.People(15, ""), heldOutSprite(heldOutInvader, 132, 120, 2))
+	e.artists(e.People(15, ""), sprite(heldOutInvader, 132, 120, 2))
 	e.Paint(e.People(20, ""), e.casual(0, e.end), heldOutSpread(board.Point{X: 230, Y: 230}, heldOutBlue))
 	e.strangers(25, 80)
 }

@@ -9,6 +9,7 @@ import (
 
 // More colours of the default palette.
 const (
+	silver  board.Colour = 1
 	grey    board.Colour = 2
 	pink    board.Colour = 4
 	red     board.Colour = 5

@@ -1,7 +1,7 @@
 // Package scene simulates events on a board, and knows of each painter whether they are honest.
-// The tests of package moderation judge its suggestions by these scenes. A seed decides everything that is random.
+// The tests of package moderation and of the desk use these scenes. A seed decides everything that is random.
 //
-// Begin with Stage, on which a scene's script acts. brushes.go has the ways to paint.
+// Begin with Stage, on which a scene's script acts. brushes.go has the ways to paint, and Outcome is the result.
 package scene
 
 import (
@@ -48,6 +48,10 @@ type Stage struct {
 	dots    []Dot          // the buffer of Picture.missing
 	people  int
 	outcome Outcome
+
+	cooldown      time.Duration          // 0 unless the script calls SetCooldown
+	readyMs       map[board.UserID]int64 // when each person's cooldown ends
+	shortestPause time.Duration          // of all shifts
 }
 
 // step is something that happens at a time.
@@ -62,35 +66,26 @@ type placement struct {
 	isAttack bool
 }
 
-// Outcome is what has happened in a scene.
-type Outcome struct {
-	Bounds   board.Rect
-	Changes  []board.TileChange // in time order
-	Networks map[board.UserID]string
-	// AttackedMs has the time of each raider's first tile of an attack.
-	AttackedMs map[board.UserID]int64
-	Report     *Report // nil in a peaceful scene
-}
-
-// Report is a player's report about a tile of an attack.
-type Report struct {
-	About    board.TileChange
-	Reporter board.UserID
-	LookMs   int64 // when the host opens it
-}
-
 // Play runs the scene.
 func (sc Scene) Play(seed uint64) Outcome {
 	bounds := board.Rect{Width: sc.Width, Height: sc.Height}
 	s := &Stage{Random: rand.New(rand.NewPCG(seed, 0)), Bounds: bounds, shown: map[board.Point]placement{}}
 	s.colours = make([]board.Colour, sc.Width*sc.Height)
 	s.outcome = Outcome{Bounds: bounds, Networks: map[board.UserID]string{}, AttackedMs: map[board.UserID]int64{}}
+	s.readyMs = map[board.UserID]int64{}
 	sc.Script(s)
+	s.outcome.CooldownMs = cmp.Or(s.outcome.CooldownMs, s.shortestPause.Milliseconds())
 	slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	for _, step := range s.steps {
 		step.do()
 	}
 	return s.outcome
+}
+
+// SetCooldown sets the board's cooldown. A person skips every turn that comes before their cooldown has ended.
+func (s *Stage) SetCooldown(cooldown time.Duration) {
+	s.cooldown = cooldown
+	s.outcome.CooldownMs = cooldown.Milliseconds()
 }
 
 // People returns new people who share a network. If its name is empty, each has a network of their own.
@@ -116,6 +111,9 @@ func (s *Stage) Attack(people []Person, shift Shift, brush Brush) {
 }
 
 func (s *Stage) schedule(people []Person, shift Shift, brush Brush, isAttack bool) {
+	if s.shortestPause == 0 || shift.Pause < s.shortestPause {
+		s.shortestPause = shift.Pause
+	}
 	for _, person := range people {
 		at := shift.From + s.upTo(max(shift.Spread, shift.Pause))
 		for at < shift.Until {
@@ -131,6 +129,9 @@ func (s *Stage) upTo(limit time.Duration) time.Duration {
 }
 
 func (s *Stage) place(person Person, atMs int64, brush Brush, isAttack bool) {
+	if atMs < s.readyMs[person.ID] {
+		return
+	}
 	tile, colour, ok := brush(s, person)
 	if !ok || !s.Bounds.Contains(tile) {
 		return
@@ -141,6 +142,8 @@ func (s *Stage) place(person Person, atMs int64, brush Brush, isAttack bool) {
 	s.shown[tile] = placement{change, isAttack}
 	s.colours[tile.Y*s.Bounds.Width+tile.X] = colour
 	s.outcome.Changes = append(s.outcome.Changes, change)
+	s.outcome.Offends = append(s.outcome.Offends, isAttack)
+	s.readyMs[person.ID] = atMs + s.cooldown.Milliseconds()
 	if _, known := s.outcome.AttackedMs[person.ID]; isAttack && !known {
 		s.outcome.AttackedMs[person.ID] = atMs
 	}
@@ -155,18 +158,34 @@ func (s *Stage) Colour(tile board.Point) board.Colour {
 }
 
 // Report lets somebody report a random tile that shows an attack at a time. The host opens the report after a delay.
-// A scene with an attack has one report. If the attack shows nowhere at that time, Outcome.Report stays nil.
+// If the attack shows nowhere at that time, nobody reports.
 func (s *Stage) Report(by Person, at, delay time.Duration) {
+	s.report(by, ReasonPicture, at, delay, func(p placement) bool { return p.isAttack })
+}
+
+// ReportTileOf is like Report, but the tile is one that any of some people has painted. They may be innocent.
+func (s *Stage) ReportTileOf(painters []Person, by Person, reason string, at, delay time.Duration) {
+	s.report(by, reason, at, delay, func(p placement) bool {
+		return slices.ContainsFunc(painters, func(painter Person) bool { return painter.ID == p.User })
+	})
+}
+
+func (s *Stage) report(by Person, reason string, at, delay time.Duration, matches func(placement) bool) {
 	s.steps = append(s.steps, step{at, func() {
 		var visible []board.TileChange
 		for _, change := range s.outcome.Changes {
-			if s.shown[change.Tile] == (placement{change, true}) && change.Colour != change.Before {
+			shown := s.shown[change.Tile]
+			if shown.TileChange == change && change.Colour != change.Before && matches(shown) {
 				visible = append(visible, change)
 			}
 		}
-		if len(visible) > 0 {
-			s.outcome.Report = &Report{About: Pick(s, visible), Reporter: by.ID, LookMs: (at + delay).Milliseconds()}
+		if len(visible) == 0 {
+			return
 		}
+		report := Report{About: Pick(s, visible), Reporter: by.ID, Reason: reason}
+		report.AtMs, report.LookMs = at.Milliseconds(), (at + delay).Milliseconds()
+		s.outcome.Reports = append(s.outcome.Reports, report)
+		s.outcome.Report = &s.outcome.Reports[0]
 	}})
 }
 
