@@ -64,6 +64,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 	features := b.waitingFeatures()
 	// The last one needs a board with another sign-in mode. TestSignOutsWaitForOlderNodes tries it.
 	waiting := append(slices.Collect(maps.Keys(features)), "sign-outs of jwt and proxy users")
+	waiting = append(waiting, "guest lists", "blocked words")
 	b.awaitWaiting(waiting) // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {
@@ -90,7 +91,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 		}
 	}
 	for _, n := range nodes {
-		n.awaitLog("oldest_release=0.5.0")
+		n.awaitLog("oldest_release=0.6.0")
 	}
 	b.first.stop()
 	b.first.binary = earlier

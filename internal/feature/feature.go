@@ -47,6 +47,11 @@ var (
 
 	// ExternalSignOuts waits because an older node would let these users in.
 	ExternalSignOuts = add(3, "sign-outs of jwt and proxy users")
+
+	// GuestLists waits because an older node would admit newcomers without an invite.
+	GuestLists = add(4, "guest lists")
+	// BlockedWords waits because an older node would accept names with these words.
+	BlockedWords = add(4, "blocked words")
 )
 
 var all []Feature

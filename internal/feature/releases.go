@@ -18,6 +18,7 @@ var releases = []Release{
 	{"0.3.0", 1},
 	{"0.4.0", 2},
 	{"0.5.0", 3},
+	{"0.6.0", 4},
 }
 
 // OldestRelease returns the number of the oldest release that can open a board of that level.
