@@ -2062,6 +2062,20 @@ paths:
           description: The activity on the whole board.
           content: {application/json: {schema: {$ref: "#/components/schemas/Activity"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/timing:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetTiming
+      summary: The timing of players, beside an ordinary player's
+      security: [{admin: []}]
+      parameters:
+        - {name: user, in: query, description: "A name or an ID. Without it, the answer has up to 30 of the busiest players.", schema: {type: string}}
+      responses:
+        "200":
+          description: Facts that help to tell programs from people. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Timing"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/reports:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -3128,6 +3142,19 @@ paths:
           description: The activity on the whole board.
           content: {application/json: {schema: {$ref: "#/components/schemas/Activity"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/timing:
+    get:
+      tags: [desk]
+      operationId: deskGetTiming
+      summary: The timing of players, beside an ordinary player's (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: user, in: query, description: "A name or an ID. Without it, the answer has up to 30 of the busiest players.", schema: {type: string}}
+      responses:
+        "200":
+          description: Facts that help to tell programs from people. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Timing"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/reports:
     get:
       tags: [desk]
@@ -4141,6 +4168,33 @@ components:
         names: {type: integer}
         new_names: {type: integer}
         placement: {type: string, description: "A typical placement, as the route /raid takes it."}
+    Timing:
+      type: object
+      required: [players, incomplete]
+      additionalProperties: false
+      properties:
+        players: {type: array, items: {$ref: "#/components/schemas/PlayerTiming"}, description: The steadiest first.}
+        ordinary: {$ref: "#/components/schemas/TimingFacts"}
+        incomplete: {type: boolean, description: The board has too many players to consider them all.}
+    PlayerTiming:
+      type: object
+      required: [user, facts]
+      additionalProperties: false
+      properties:
+        user: {type: string}
+        facts: {$ref: "#/components/schemas/TimingFacts"}
+    TimingFacts:
+      type: object
+      description: Describes a player's latest placements in the current event, at most 2,000.
+      required: [placements, waits, delay_ms, streak, stretch_ms, unusual]
+      additionalProperties: false
+      properties:
+        placements: {type: integer}
+        waits: {type: integer, description: The placements for whose turn the player had to wait.}
+        delay_ms: {type: integer, format: int64, description: The median time from the end of a wait to the placement.}
+        streak: {type: integer, description: The most waits in a row that a placement followed within 2 seconds.}
+        stretch_ms: {type: integer, format: int64, description: The longest time in which no turn stayed unused for 10 minutes.}
+        unusual: {type: boolean, description: A streak or a stretch is hard to reach by hand. That is no proof.}
     PainterGroup:
       type: object
       description: Painters who joined from one network.

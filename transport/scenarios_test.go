@@ -126,6 +126,7 @@ var scenarios = []scenario{
 	{moderator, "GET /painters?rect=0,0,5,5", "", 200},
 	{moderator, "GET /raid?placement=1,2,3", "", 409},
 	{moderator, "GET /activity", "", 200},
+	{moderator, "GET /timing", "", 200},
 	{moderator, "POST /rollback", `{"user":"bob","since_ms":7,"dry_run":true}`, 200},
 	{moderator, "POST /removals", `{"users":["bob"],"rect":{"x":9,"y":9,"width":1,"height":1},"since_ms":7,"dry_run":false}`, 202},
 	{moderator, "GET /removals/{removal}", "", 200},

@@ -1,7 +1,8 @@
 // Package painters tells moderators who has painted in an area. List sums up each painter's placements,
 // and Changes returns the single placements with the colours that they painted over.
+// Timing measures how steadily players place.
 //
-// Both read the journals for each call, and keep nothing. Times are Unix milliseconds. Begin with List.
+// All read the journals for each call, and keep nothing. Times are Unix milliseconds. Begin with List.
 package painters
 
 import (

@@ -31,6 +31,7 @@ type Operations interface {
 	moderate.JobRunner
 	moderate.StampPlanner
 	moderate.Extent
+	moderate.TimingSource
 	operate.Verifier
 	attachment.Blobs
 	// Status describes this node.

@@ -603,6 +603,30 @@ export type Burst = {
     /** @description A typical placement, as the route /raid takes it. */
     readonly placement: string;
 };
+export type Timing = {
+    /** @description The steadiest first. */
+    readonly players: readonly PlayerTiming[];
+    readonly ordinary?: TimingFacts;
+    /** @description The board has too many players to consider them all. */
+    readonly incomplete: boolean;
+};
+export type PlayerTiming = {
+    readonly user: string;
+    readonly facts: TimingFacts;
+};
+export type TimingFacts = {
+    readonly placements: number;
+    /** @description The placements for whose turn the player had to wait. */
+    readonly waits: number;
+    /** @description The median time from the end of a wait to the placement. */
+    readonly delay_ms: number;
+    /** @description The most waits in a row that a placement followed within 2 seconds. */
+    readonly streak: number;
+    /** @description The longest time in which no turn stayed unused for 10 minutes. */
+    readonly stretch_ms: number;
+    /** @description A streak or a stretch is hard to reach by hand. That is no proof. */
+    readonly unusual: boolean;
+};
 export type PainterGroup = {
     /** @description An opaque ID. */
     readonly network: string;

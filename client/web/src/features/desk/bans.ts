@@ -115,11 +115,12 @@ class BanForm {
   }
 }
 
-export function confirmBan(desk: Desk, users: readonly string[]): void {
+export function confirmBan(desk: Desk, users: readonly string[], onDone?: () => Promise<void>): void {
   const form = new BanForm(desk, users);
   const areMany = users.length > NAMES_MAX; // the title only counts them
   const run = async () => {
     await form.run();
+    await onDone?.();
     desk.showNotice("good", form.outcome);
   };
   desk.openStep({

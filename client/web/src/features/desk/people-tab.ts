@@ -10,6 +10,7 @@ import { isMe, nameInput } from "./person.ts";
 import { playerGroupsSection } from "./player-groups.ts";
 import { playersSection } from "./players.ts";
 import { codeOf } from "./server.ts";
+import { timingSection } from "./timing.ts";
 import { confirmUndoModerator } from "./undo-moderator.ts";
 import { field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
 
@@ -27,7 +28,7 @@ export function peopleTab(desk: Desk): Part {
   const bans = bansSection(desk);
   if (!desk.isHost) {
     bans.element.setAttribute("open", "");
-    return group(playersSection(desk), playerGroupsSection(desk), bans);
+    return group(playersSection(desk), playerGroupsSection(desk), timingSection(desk), bans);
   }
   const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
     section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], () => desk.revision);
@@ -41,6 +42,7 @@ export function peopleTab(desk: Desk): Part {
     ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
     ...only(["open", "accounts"], newcomersSection(desk)),
+    timingSection(desk),
     bans,
   );
 }

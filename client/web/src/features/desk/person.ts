@@ -16,10 +16,11 @@ export const isMe = (desk: Desk, user = "") => user.toLowerCase() === desk.page.
 export const nameInput = () => h("input", { required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
 
 /** Asks for a player's new name. name is their whole current one. extra goes below the field. */
-export function confirmRename(desk: Desk, name: string, extra: Node | "" = ""): void {
+export function confirmRename(desk: Desk, name: string, extra: Node | "" = "", onDone?: () => Promise<void>): void {
   const input = nameInput();
   const run = async () => {
     const now = await desk.server.send<Changed>("POST", "people/rename", { user: name, name: input.value.trim() });
+    await onDone?.();
     desk.showNotice("good", t("desk.renamed", { user: now.display_name ?? now.user }));
   };
   desk.openStep({

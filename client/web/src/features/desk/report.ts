@@ -11,8 +11,10 @@ import {
   authorText, confirmDeleteTemplate, confirmRemoveGroup, openGroup, removeGroupButton, templatePicture,
 } from "./player-groups.ts";
 import { findRaid, showRaid } from "./raid.ts";
+import { painterButton } from "./reasons.ts";
 import { confirmRollback } from "./rollback.ts";
 import { BEGINNING_MS, DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
+import { timingButton } from "./timing.ts";
 import { field, hint, item, list, nameList, quoted, row, tickItem, type Child } from "./widgets.ts";
 
 /** A report's picture is this many tiles wide and high. */
@@ -123,7 +125,7 @@ function buttons(desk: Desk, r: Report, remove: () => unknown, subject: string, 
     desk.openStep({ title: subject, body: [...rare(), reporters] });
   };
   return row(
-    desk.button(`${t("desk.remove")}…`, remove, "main"),
+    painterButton(desk, r, remove) ?? desk.button(`${t("desk.remove")}…`, remove, "main"),
     desk.button(t("desk.dismissReport"), dismiss),
     desk.button(`${t("desk.more")}…`, more),
   );
@@ -144,6 +146,7 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
     desk.button(`${t("desk.rollback")}…`, () => confirmUserRollback(desk, r.user)),
     desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user])),
     nameButton(desk, r.user),
+    timingButton(desk, r.user),
   ];
   const remove = async () => showRaid(desk, await findRaid(desk, { report: r.id }), tile);
   const lines = [subject, ...reportLines(desk, r)];
