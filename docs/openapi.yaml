@@ -2034,6 +2034,22 @@ paths:
           description: A page of people, those with the most visible tiles first. The order changes while people paint there.
           content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/parties:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetParties
+      summary: A picture of each party that has painted at a spot
+      security: [{admin: []}]
+      parameters:
+        - {name: report, in: query, description: The ID of a report about a tile. The party of that tile comes first., schema: {type: string}}
+        - {name: tile, in: query, description: "Instead of a report: X,Y. Each party is then one painter of that tile, the latest first.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one party: those who still paint like its users.", schema: {type: string}}
+      responses:
+        "200":
+          description: The parties. Their order says nothing about guilt. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Parties"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/raid:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -3116,6 +3132,21 @@ paths:
           description: A page of people, those with the most visible tiles first. The order changes while people paint there.
           content: {application/json: {schema: {$ref: "#/components/schemas/Painters"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/parties:
+    get:
+      tags: [desk]
+      operationId: deskGetParties
+      summary: A picture of each party that has painted at a spot (moderator)
+      security: [{cookie: []}, {token: []}]
+      parameters:
+        - {name: report, in: query, description: The ID of a report about a tile. The party of that tile comes first., schema: {type: string}}
+        - {name: tile, in: query, description: "Instead of a report: X,Y. Each party is then one painter of that tile, the latest first.", schema: {type: string}}
+        - {name: removal, in: query, description: "Instead of a report: the ID of a removal. The answer has at most one party: those who still paint like its users.", schema: {type: string}}
+      responses:
+        "200":
+          description: The parties. Their order says nothing about guilt. Nothing has changed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Parties"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/raid:
     get:
       tags: [desk]
@@ -4126,6 +4157,29 @@ components:
         examined: {type: integer, description: "People whose names and networks the node has read for q, network and groups. A very long list is examined only in part."}
         groups: {type: array, items: {$ref: "#/components/schemas/PainterGroup"}, description: "The largest groups, largest first. Only on the first page of a list without q, network and joining times."}
         narrowed: {type: boolean, description: "The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them."}
+    Parties:
+      type: object
+      required: [parties, left_out]
+      additionalProperties: false
+      properties:
+        parties: {type: array, items: {$ref: "#/components/schemas/Party"}, description: At most 24.}
+        left_out: {type: integer, description: How many further parties have painted at the spot.}
+    Party:
+      type: object
+      description: People who have painted one thing together.
+      required: [names, users, sample, rect, tiles, since_ms, reported]
+      additionalProperties: false
+      properties:
+        names: {type: integer, description: How many people they are.}
+        users: {type: array, items: {type: string}, description: The IDs of the first 5000. Routes accept them instead of names.}
+        staff: {type: array, items: {type: string}, description: The IDs of the moderators and hosts among these.}
+        sample: {type: array, items: {type: string}, description: The names of the first 5.}
+        rect: {$ref: "#/components/schemas/Rect"}
+        tiles: {type: array, items: {type: integer}, description: "Their picture, with tiles that others have covered. Each tile is two numbers: its index within rect, row by row, and its colour."}
+        since_ms: {type: integer, format: int64, description: The time of their first placement in this picture.}
+        covered: {type: array, items: {type: integer}, description: The indexes of the listed parties that they have painted over.}
+        reported: {type: boolean, description: One of them has sent the report.}
+        network: {type: string, description: "The ID of their network, if all have joined from the same one."}
     Raid:
       type: object
       required: [user, colour, crowds, incomplete]
@@ -4133,7 +4187,7 @@ components:
       properties:
         user: {type: string, description: Who made the placement.}
         colour: {type: integer}
-        crowds: {type: array, items: {$ref: "#/components/schemas/Crowd"}, description: "The most likely one first. They may overlap. For a report or a placement, there is at least one."}
+        crowds: {type: array, items: {$ref: "#/components/schemas/Crowd"}, description: "The painter's party first. They may overlap. For a report or a placement, there is at least one."}
         incomplete: {type: boolean, description: The node could not check the networks of all painters in time.}
     Crowd:
       type: object

@@ -138,12 +138,18 @@ func (s *Service) describePainters(ctx context.Context, page []*board.Painter) (
 	for i, p := range page {
 		people[i] = *p
 		people[i].Role = s.cfg.People.Roles.Of(p.ID)
-		if s.cfg.People.Directory.IsErasedName(p.ID, board.Name(p.ID)) {
-			label, _ := s.cfg.People.Directory.NameOf(ctx, p.ID) // it is in memory
-			people[i].ID = label.Short()
-		}
+		people[i].ID = s.shownID(ctx, p.ID)
 	}
 	return people, nil
+}
+
+// shownID returns the ID that the staff may see. If a user's real ID is an erased name, that is the user's label.
+func (s *Service) shownID(ctx context.Context, user board.UserID) board.UserID {
+	if !s.cfg.People.Directory.IsErasedName(user, board.Name(user)) {
+		return user
+	}
+	label, _ := s.cfg.People.Directory.NameOf(ctx, user) // it is in memory
+	return label.Short()
 }
 
 // SearchError returns the error for a failed read of a rectangle's history.

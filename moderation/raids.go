@@ -6,39 +6,23 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation/parties"
 )
 
+// This file answers programs that ask who belongs to a painter. The desk shows pictures instead (pictures.go).
+
 const (
-	// raidReachTiles is how far from the lead FindRaid looks for people who have painted like it.
-	raidReachTiles = 75
-	// raidReachMs is how long before and after the lead it looks. The search for a network has no end.
+	// raidReachMs is how long before the lead the searches for a network and for remaining raiders begin.
 	raidReachMs = 60 * 60_000
 	// networkSearchTimeout ends the search of the whole board. The raid then lacks the crowd of the network.
 	networkSearchTimeout = 15 * time.Second
 )
 
-// Changes reads players' placements. Times are Unix milliseconds.
-type Changes interface {
-	// Changes returns the public placements in a valid rectangle and a period, in time order.
-	Changes(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error)
-	// ChangesBefore is like Changes, but also returns what one removal has hidden.
-	ChangesBefore(ctx context.Context, removal string, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error)
-	// RecentChanges returns those of the last minutes, on the whole board.
-	RecentChanges(ctx context.Context, nowMs int64) (board.RecentChanges, error)
-}
-
-// Lead names the placement from which FindRaid starts: by a report, or else by its tile and its exact time.
-type Lead struct {
-	Report string
-	Tile   board.Point
-	AtMs   int64
-}
-
 // Raid suggests who may belong to the painter of a placement.
 type Raid struct {
 	User       board.UserID `json:"user"`
 	Colour     board.Colour `json:"colour"`
-	Crowds     []Crowd      `json:"crowds"`     // the most likely one first; they may overlap
+	Crowds     []Crowd      `json:"crowds"`     // the painter's party first; they may overlap
 	Incomplete bool         `json:"incomplete"` // the search of the network has failed, or has not covered everybody
 }
 
@@ -72,71 +56,54 @@ func (s *Service) FindRaid(ctx context.Context, from Lead) (Raid, error) {
 	if err != nil {
 		return Raid{}, err
 	}
-	changes, err := s.cfg.Operator.Changes(ctx, reachOf(lead.Tile), lead.AtMs-raidReachMs, lead.AtMs+raidReachMs)
+	spot, err := s.readSpot(ctx, lead, s.cfg.Operator.Changes)
 	if err != nil {
 		return Raid{}, err
 	}
-	if !slices.Contains(changes, lead) {
-		return Raid{}, refusef("somebody has just rolled back tiles here. Try again")
+	party := parties.Split(spot)[0].Changes
+	isMember, isReporter := setOf(usersIn(party)), setOf(reporters)
+	delete(isReporter, lead.User)
+	lists := [][]board.TileChange{party, madeBy(lead.User, party)}
+	hasReporter := slices.ContainsFunc(party, func(c board.TileChange) bool { return isReporter[c.User] })
+	if len(isMember) == 1 || hasReporter { // no crowd has a reporter
+		lists = lists[1:]
 	}
 	network, complete := s.networkCrowd(ctx, lead)
-	known := evidence{lead: lead, changes: changes, reporters: reporters}
-	for _, p := range network.People {
-		if p.Role == board.RoleNone || p.ID == lead.User {
-			known.network = append(known.network, p.ID)
-		}
-	}
 	raid := Raid{User: lead.User, Colour: lead.Colour, Incomplete: !complete}
-	for _, suggested := range suggest(known) {
-		var crowd Crowd
-		if suggested.kind == CrowdNetwork {
-			crowd = s.narrowNetwork(network, suggested.users)
-		} else {
-			crowd, err = s.describeCrowd(ctx, suggested, changes)
-		}
+	for _, hits := range lists {
+		crowd, err := s.describeCrowd(ctx, hits, spot.Changes)
 		if err != nil {
 			return Raid{}, err
 		}
 		raid.Crowds = append(raid.Crowds, crowd)
 	}
+	hasRepaired := repairersOf(party, spot.Changes)
+	var neighbours []board.UserID
+	for _, p := range network.People {
+		if !isReporter[p.ID] && (isMember[p.ID] || !hasRepaired[p.ID]) {
+			neighbours = append(neighbours, p.ID)
+		}
+	}
+	if len(neighbours) > 1 {
+		raid.Crowds = append(raid.Crowds, s.narrowNetwork(network, neighbours))
+	}
 	return raid, nil
 }
 
-// reachOf returns the area in which to look for the people who have painted like a placement on a tile.
-func reachOf(tile board.Point) board.Rect {
-	const side = 2*raidReachTiles + 1
-	reach := board.Rect{X: tile.X - raidReachTiles, Y: tile.Y - raidReachTiles, Width: side, Height: side}
-	return reach.Intersect(board.Everywhere())
+// kindOf returns the kind of the crowd that has made some placements.
+func kindOf(hits []board.TileChange) string {
+	switch {
+	case len(usersIn(hits)) == 1:
+		return CrowdPainter
+	case slices.ContainsFunc(hits, func(c board.TileChange) bool { return c.Colour != hits[0].Colour }):
+		return CrowdSpot
+	}
+	return CrowdColour
 }
 
-// findLead returns the placement that a Lead names, if it is still public, and those who have reported it.
-func (s *Service) findLead(ctx context.Context, lead Lead) (_ board.TileChange, reporters []board.UserID, _ error) {
-	matches := func(c board.TileChange) bool { return c.AtMs == lead.AtMs }
-	if lead.Report != "" {
-		reports := s.cfg.People.Reports.List()
-		i := slices.IndexFunc(reports, func(r board.Report) bool { return r.ID == lead.Report && r.Group == "" })
-		if i < 0 {
-			return board.TileChange{}, nil, refusef("there is no report %.40q about a tile", lead.Report)
-		}
-		report := reports[i]
-		lead.Tile, lead.AtMs = board.Point{X: report.X, Y: report.Y}, report.AtMs
-		matches = func(c board.TileChange) bool { return c.User == report.User }
-		reporters = append([]board.UserID{report.Reporter}, report.Reporters.Users()...)
-	}
-	changes, err := s.cfg.Operator.Changes(ctx, board.Rect{X: lead.Tile.X, Y: lead.Tile.Y, Width: 1, Height: 1}, 0, lead.AtMs)
-	if err != nil {
-		return board.TileChange{}, nil, err
-	}
-	changes = keep(changes, matches)
-	if len(changes) == 0 {
-		return board.TileChange{}, nil, refusef("this placement is no longer on the board. It may have been rolled back or cleared")
-	}
-	return changes[len(changes)-1], reporters, nil
-}
-
-// describeCrowd sums up a crowd's placements by painter. all has every change around them.
-func (s *Service) describeCrowd(ctx context.Context, suggested suggestion, all []board.TileChange) (_ Crowd, err error) {
-	kind, hits := suggested.kind, suggested.hits
+// describeCrowd sums up a crowd's placements, the hits, by painter. all has every change around them.
+func (s *Service) describeCrowd(ctx context.Context, hits, all []board.TileChange) (_ Crowd, err error) {
+	kind := kindOf(hits)
 	shown := map[board.Point]board.TileChange{}
 	for _, c := range all {
 		shown[c.Tile] = c
@@ -196,4 +163,20 @@ func (s *Service) narrowNetwork(network Crowd, users []board.UserID) Crowd {
 	crowd.Group = new(s.sumUp(members))
 	crowd.Group.ClosedUntilMs = network.Group.ClosedUntilMs
 	return crowd
+}
+
+// repairersOf returns the people who have given a tile the colour that it had before some hits, which are in time order.
+func repairersOf(hits, changes []board.TileChange) map[board.UserID]bool {
+	firstHit := map[board.Point]board.TileChange{}
+	for _, hit := range slices.Backward(hits) {
+		firstHit[hit.Tile] = hit
+	}
+	repairers := map[board.UserID]bool{}
+	for _, c := range changes {
+		hit, isHit := firstHit[c.Tile]
+		if isHit && c.AtMs > hit.AtMs && c.Colour == hit.Before && c.Colour != c.Before {
+			repairers[c.User] = true
+		}
+	}
+	return repairers
 }

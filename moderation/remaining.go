@@ -3,58 +3,69 @@ package moderation
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation/parties"
 )
+
+// remainingReachTiles is how near to a removed drawing somebody must paint to start a search.
+const remainingReachTiles = 16
 
 // FindRemaining returns the people who, since a removal, have painted like its users did in the last minutes.
 // The Raid has at most one crowd. For an unknown ID, the error wraps ErrNoRemoval.
 func (s *Service) FindRemaining(ctx context.Context, id string) (Raid, error) {
-	none := Raid{Crowds: []Crowd{}}
+	hits, spot, err := s.remainingAfter(ctx, id)
+	if len(hits) == 0 {
+		return Raid{Crowds: []Crowd{}}, err
+	}
+	crowd, err := s.describeCrowd(ctx, hits, spot.Changes)
+	if crowd.Kind == CrowdPainter {
+		crowd.Kind = CrowdSpot
+	}
+	return Raid{User: spot.Lead.User, Colour: hits[0].Colour, Crowds: []Crowd{crowd}}, err
+}
+
+// remainingAfter returns the placements of those in the removed users' party who have painted since the removal.
+func (s *Service) remainingAfter(ctx context.Context, id string) ([]board.TileChange, parties.Spot, error) {
+	var none parties.Spot
 	removal, err := s.Removal(ctx, id)
 	if err != nil || removal.State != board.RemovalDone {
-		return none, err
+		return nil, none, err
 	}
 	removed := s.usersOfRemoval(id)
 	nowMs := time.Now().UnixMilli()
 	recent, err := s.cfg.Operator.RecentChanges(ctx, nowMs)
 	if err != nil {
-		return none, err
+		return nil, none, err
 	}
 	hidden := keep(recent.RolledBack, func(c board.TileChange) bool {
 		return removed[c.User] && c.AtMs >= removal.SinceMs && removal.Rect.Contains(c.Tile)
 	})
 	isLater := func(c board.TileChange) bool { return c.AtMs > removal.AtMs && !removed[c.User] }
 	if len(hidden) == 0 || !slices.ContainsFunc(keep(recent.Changes, isLater), isNear(boundsOf(hidden))) {
-		return none, nil // this saves reading the journals
+		return nil, none, nil // this saves reading the journals
 	}
 	slices.SortStableFunc(hidden, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	typical := hidden[len(hidden)*9/10] // a late one, because the users may have painted honestly before
 
-	changes, err := s.cfg.Operator.ChangesBefore(ctx, id, reachOf(typical.Tile), typical.AtMs-raidReachMs, nowMs)
-	i := slices.IndexFunc(changes, func(c board.TileChange) bool {
-		return c.Tile == typical.Tile && c.User == typical.User && c.AtMs == typical.AtMs
-	})
-	if err != nil || i < 0 { // another rollback has hidden it too
-		return none, err
+	readBefore := func(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error) {
+		return s.cfg.Operator.ChangesBefore(ctx, id, rect, max(sinceMs, typical.AtMs-raidReachMs), untilMs)
 	}
-	known := evidence{lead: changes[i], changes: changes, reporters: s.reportersOf(removed)}
-	alike := suggest(known)[0].hits
-	continuing := byUser(keep(alike, isLater))
-	hits := keep(alike, func(c board.TileChange) bool {
-		return continuing[c.User] != nil && s.cfg.People.Roles.Of(c.User) == board.RoleNone
-	})
-	if len(hits) == 0 {
-		return none, nil
+	spot, err := s.readSpot(ctx, typical, readBefore)
+	if errors.Is(err, errLeadIsHidden) { // another rollback has hidden it too
+		return nil, none, nil
 	}
-	remaining := suggestHits(hits)
-	if remaining.kind == CrowdPainter {
-		remaining.kind = CrowdSpot
+	if err != nil {
+		return nil, none, err
 	}
-	crowd, err := s.describeCrowd(ctx, remaining, changes)
-	return Raid{User: typical.User, Colour: hits[0].Colour, Crowds: []Crowd{crowd}}, err
+	party := parties.Split(spot)[0].Changes
+	continues, isReporter := setOf(usersIn(keep(party, isLater))), setOf(s.reportersOf(removed))
+	return keep(party, func(c board.TileChange) bool {
+		return continues[c.User] && !isReporter[c.User] && s.cfg.People.Roles.Of(c.User) == board.RoleNone
+	}), spot, nil
 }
 
 // usersOfRemoval returns the users of all parts of a removal.
@@ -72,4 +83,11 @@ func (s *Service) reportersOf(users map[board.UserID]bool) (reporters []board.Us
 		}
 	}
 	return reporters
+}
+
+// isNear returns the condition that a change is at most remainingReachTiles away from a rectangle.
+func isNear(r board.Rect) func(board.TileChange) bool {
+	const margin = remainingReachTiles
+	area := board.Rect{X: r.X - margin, Y: r.Y - margin, Width: r.Width + 2*margin, Height: r.Height + 2*margin}
+	return func(c board.TileChange) bool { return area.Contains(c.Tile) }
 }

@@ -8,125 +8,100 @@ import (
 
 	"github.com/placed-board/placed/board"
 	scenes "github.com/placed-board/placed/internal/testkit/scene"
+	"github.com/placed-board/placed/moderation/parties"
 )
 
 // To see the tables: go test ./moderation -run Scenes -v
 
 const seedsPerScene = 5
 
-// evidenceOf returns what a node knows when the host opens a scene's report.
-func evidenceOf(o scenes.Outcome) evidence {
+// spotOf returns what a node knows when the host opens a scene's report.
+func spotOf(o scenes.Outcome) parties.Spot {
 	lead := o.Report.About
-	e := evidence{lead: lead, reporters: []board.UserID{o.Report.Reporter}}
-	past := keep(o.Changes, func(c board.TileChange) bool { return c.AtMs <= o.Report.LookMs })
-	e.changes = keep(past, func(c board.TileChange) bool { return reachOf(lead.Tile).Contains(c.Tile) })
-	for _, first := range firstOfEach(past) {
-		if o.Networks[first.User] == o.Networks[lead.User] {
-			e.network = append(e.network, first.User)
+	changes := keep(o.Changes, func(c board.TileChange) bool {
+		return c.AtMs <= o.Report.LookMs && reachOf(lead.Tile).Contains(c.Tile)
+	})
+	return parties.Spot{Lead: lead, Changes: changes, CooldownMs: o.CooldownMs, Networks: o.Networks}
+}
+
+// heldByTwoPictures returns the share of the visible offending tiles that the best two pictures hold.
+// A picture with an innocent person does not count.
+func heldByTwoPictures(o scenes.Outcome) float64 {
+	offending, _ := o.Shown(o.Report.LookMs)
+	offends := func(c board.TileChange) bool { return offending[c.Tile] == c }
+	isByInnocent := func(c board.TileChange) bool { return o.IsInnocent(c.User, o.Report.LookMs) }
+	all, held := parties.Split(spotOf(o)), []int{0, 0}
+	for _, party := range all[:min(len(all), picturesMax)] {
+		if !slices.ContainsFunc(party.Changes, isByInnocent) {
+			held = append(held, len(keep(party.Changes, offends)))
 		}
 	}
-	return e
+	slices.Sort(held)
+	slices.Reverse(held)
+	return float64(held[0]+held[1]) / float64(max(1, len(offending)))
 }
 
-// score judges the first suggestions of some plays.
-type score struct {
-	plays, playsWithInnocent, innocent, missed int
-	worstInnocentShare                         float64
-	foundShares                                float64 // the sum over the plays
-}
-
-func (s *score) add(raiders, found, innocent int) {
-	s.plays++
-	s.playsWithInnocent += min(innocent, 1)
-	s.innocent += innocent
-	s.missed += raiders - found
-	s.worstInnocentShare = max(s.worstInnocentShare, float64(innocent)/float64(found+innocent))
-	s.foundShares += float64(found) / float64(raiders)
-}
-
-func (s *score) foundShare() float64 { return s.foundShares / float64(s.plays) }
-
-func (s *score) log(t *testing.T, name string) {
-	t.Helper()
-	t.Logf("%3d innocent (in %2d of %3d plays, at most %2.0f %% of the names), %3d missed (%3.0f %% found): %s",
-		s.innocent, s.playsWithInnocent, s.plays, 100*s.worstInnocentShare, s.missed, 100*s.foundShare(), name)
-}
-
-func scoreAttacks(t *testing.T, attacks []scenes.Scene) (total score) {
+// scoreAttacks returns the share of the plays in which two pictures hold 95 % of the attack, and no innocent person.
+func scoreAttacks(t *testing.T, attacks []scenes.Scene) float64 {
+	good := 0
 	for _, attack := range attacks {
-		var own score
+		var percents []int
 		for seed := range uint64(seedsPerScene) {
 			o := attack.Play(seed + 1)
 			if o.Report == nil {
 				t.Fatalf("%s, seed %d: nobody reports", attack.Name, seed+1)
 			}
-			var raiders []board.UserID
-			for user, atMs := range o.AttackedMs {
-				if atMs <= o.Report.LookMs {
-					raiders = append(raiders, user)
-				}
+			held := heldByTwoPictures(o)
+			if held >= 0.95 {
+				good++
 			}
-			suggestions := suggest(evidenceOf(o))
-			for _, s := range suggestions {
-				if !slices.Contains(s.users, o.Report.About.User) || slices.Contains(s.users, o.Report.Reporter) {
-					t.Errorf("%s, seed %d: the %s crowd lacks the painter, or has the reporter", attack.Name, seed+1, s.kind)
-				}
-			}
-			first := suggestions[0].users
-			found := countIn(first, setOf(raiders))
-			own.add(len(raiders), found, len(first)-found)
-			total.add(len(raiders), found, len(first)-found)
+			percents = append(percents, int(100*held))
 		}
-		own.log(t, attack.Name)
+		t.Logf("%3d %% in two pictures: %s", percents, attack.Name)
 	}
-	total.log(t, "ALL")
-	return total
+	plays := seedsPerScene * len(attacks)
+	t.Logf("ALL: %d of %d plays", good, plays)
+	return float64(good) / float64(plays)
 }
 
-// A tired host presses the highlighted button, and bans the first suggestion.
+// A host who taps two pictures must get the whole attack, and nobody else.
 func TestScenesWithAnAttack(t *testing.T) {
-	total := scoreAttacks(t, scenes.Attacks())
-	if 10*total.playsWithInnocent > total.plays || total.worstInnocentShare > 0.1 {
-		t.Error("want innocent people in at most one play of ten, and never more than a tenth of the names")
-	}
-	if total.foundShare() < 0.9 {
-		t.Error("want 90 % of the raiders")
+	t.Parallel()
+	if scoreAttacks(t, slices.Concat(scenes.Attacks(), scenes.MisleadingAttacks())) < 0.9 {
+		t.Error("want nine plays of ten")
 	}
 }
 
 // Do not tune the rules on these scenes: they show how the rules do on attacks that nobody has foreseen.
-// The rules miss the aim for innocent people here (bench/RESULTS.md). This test keeps that from getting worse.
 func TestScenesThatAreHeldOut(t *testing.T) {
-	total := scoreAttacks(t, scenes.HeldOutAttacks())
-	if 5*total.playsWithInnocent > total.plays || total.foundShare() < 0.9 {
-		t.Error("want innocent people in at most one play of five, and 90 % of the raiders")
+	t.Parallel()
+	if scoreAttacks(t, scenes.HeldOutAttacks()) < 0.9 {
+		t.Error("want nine plays of ten")
 	}
 }
 
-// Whatever has been painted, the host gets a suggestion with the painter, and none with the reporter.
-func TestEverySuggestionHasThePainterAndNoReporter(t *testing.T) {
+// Whatever has been painted at a spot, the host finds each placement in one picture, and the reported one in the first.
+func TestEveryPlacementIsInOneParty(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &scene{}
 		small := rapid.IntRange(0, 5)
-		for range rapid.IntRange(1, 80).Draw(t, "placements") {
+		for i := range rapid.IntRange(1, 80).Draw(t, "placements") {
 			tile := board.Point{X: small.Draw(t, "x"), Y: small.Draw(t, "y")}
-			atMs := 1 + 5000*rapid.IntRange(0, 60).Draw(t, "time")
+			atMs := i + 5000*rapid.IntRange(0, 60).Draw(t, "time")
 			s.add("person", small.Draw(t, "person"), tile, board.Colour(small.Draw(t, "colour")), atMs)
 		}
-		e := evidence{changes: s.play(), reporters: []board.UserID{"person 0"}}
-		e.lead = rapid.SampledFrom(e.changes).Draw(t, "lead")
-		if rapid.Bool().Draw(t, "one network") {
-			e.network = suggestHits(e.changes).users
+		spot := parties.Spot{Changes: s.play()}
+		spot.Lead = rapid.SampledFrom(spot.Changes).Draw(t, "lead")
+		split := parties.Split(spot)
+		if !slices.Contains(split[0].Changes, spot.Lead) {
+			t.Fatal("the first party lacks the lead")
 		}
-		suggestions := suggest(e)
-		if len(suggestions) == 0 {
-			t.Fatal("no suggestion")
+		var all []board.TileChange
+		for _, party := range split {
+			all = append(all, party.Changes...)
 		}
-		for _, s := range suggestions {
-			hasReporter := e.lead.User != "person 0" && slices.Contains(s.users, "person 0")
-			if hasReporter || !slices.Contains(s.users, e.lead.User) {
-				t.Fatalf("the %s crowd of %s has %v", s.kind, e.lead.User, s.users)
-			}
+		if len(all) != len(spot.Changes) || len(Distinct(all)) != len(all) {
+			t.Fatalf("the parties have %v, want each of %v once", all, spot.Changes)
 		}
 	})
 }

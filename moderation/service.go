@@ -5,7 +5,7 @@
 // A method named Plan... is a dry run, and stores nothing. The error of a refusal wraps board.ErrRefused.
 //
 // Begin with Service.Ban in bans.go. Then follow a removal: removals.go stores it, and bulk.go carries it out.
-// raids.go suggests whom to remove. Its rules begin in suggest.go.
+// pictures.go shows who has painted what at a reported spot.
 package moderation
 
 import (

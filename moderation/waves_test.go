@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation/parties"
 )
 
 const black = 3
@@ -67,6 +68,13 @@ func (s *scene) play() []board.TileChange {
 	return s.changes
 }
 
+func covers(c board.TileChange) bool { return c.Covers }
+
+// partyOf returns the placements of a lead's party.
+func partyOf(lead board.TileChange, changes []board.TileChange) []board.TileChange {
+	return parties.Split(parties.Spot{Lead: lead, Changes: changes, CooldownMs: 30_000})[0].Changes
+}
+
 // countKinds counts the people of each kind.
 func countKinds(changes []board.TileChange) map[string]int {
 	counts := map[string]int{}
@@ -122,7 +130,7 @@ func TestCrowdHasTheRaidersAndNobodyElse(t *testing.T) {
 					return strings.HasPrefix(string(c.User), "raider") && c.AtMs >= raidMs &&
 						(c.Covers == flagRect.Contains(c.Tile) || raid.sameColour)
 				})
-				got := countKinds(crowdAround(raids[s.random.IntN(len(raids))], changes, raid.sameColour))
+				got := countKinds(partyOf(raids[s.random.IntN(len(raids))], changes))
 				if want := map[string]int{"raider": raid.raiders}; !maps.Equal(got, want) {
 					t.Errorf("seed %d: the crowd has %v, want %v", seed, got, want)
 				}
@@ -156,7 +164,7 @@ func TestThinDrawingInTwoColoursIsOneCrowd(t *testing.T) {
 		changes := crossScene(2, pace.stepMs)
 		raid := keep(changes, isKind("raider"))
 		for _, i := range []int{0, 40, 63, 127} {
-			got := countKinds(crowdAround(raid[i], changes, false))
+			got := countKinds(partyOf(raid[i], changes))
 			if len(got) != 1 || got["raider"] < pace.raidersMin {
 				t.Errorf("a tile every %d ms: the crowd of %+v has %v, want the raiders", pace.stepMs, raid[i], got)
 			}

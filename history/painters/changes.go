@@ -18,7 +18,7 @@ var errTooManyChanges = fmt.Errorf(
 	"%w: too many tiles were placed here. Choose an area and a period", board.ErrRefused)
 
 // Changes returns the players' public placements in a valid rectangle and a period, in time order.
-// It leaves out those that were cleared. jobs must be all jobs of the board.
+// It includes imported ones, and leaves out those that were cleared. jobs must be all jobs of the board.
 //
 // Cost: it reads the whole journals of the rectangle's blocks.
 // That is needed because what a placement painted over may be of any age.
@@ -49,7 +49,7 @@ func Changes(
 					change.Covers = previous.User != p.User && previous.Colour != p.Colour
 				}
 				shown[change.Tile] = change
-				if p.Kind == board.KindUser && sinceMs <= p.AtMs && p.AtMs <= untilMs {
+				if history.InUserHistory(p) && sinceMs <= p.AtMs && p.AtMs <= untilMs {
 					changes = append(changes, change)
 				}
 			}

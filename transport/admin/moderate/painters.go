@@ -38,6 +38,7 @@ func NewPainters(service *moderation.Service, names naming.Directory) *Painters 
 func (h *Painters) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/painters", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getPainters},
+		{Method: "GET", Path: "/parties", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getParties},
 		{Method: "GET", Path: "/raid", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getRaid},
 		{Method: "GET", Path: "/activity", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.getActivity},
 	}

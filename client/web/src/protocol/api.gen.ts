@@ -557,11 +557,38 @@ export type Painters = {
     /** @description The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them. */
     readonly narrowed?: boolean;
 };
+export type Parties = {
+    /** @description At most 24. */
+    readonly parties: readonly Party[];
+    /** @description How many further parties have painted at the spot. */
+    readonly left_out: number;
+};
+export type Party = {
+    /** @description How many people they are. */
+    readonly names: number;
+    /** @description The IDs of the first 5000. Routes accept them instead of names. */
+    readonly users: readonly string[];
+    /** @description The IDs of the moderators and hosts among these. */
+    readonly staff?: readonly string[];
+    /** @description The names of the first 5. */
+    readonly sample: readonly string[];
+    readonly rect: Rect;
+    /** @description Their picture, with tiles that others have covered. Each tile is two numbers: its index within rect, row by row, and its colour. */
+    readonly tiles: readonly number[];
+    /** @description The time of their first placement in this picture. */
+    readonly since_ms: number;
+    /** @description The indexes of the listed parties that they have painted over. */
+    readonly covered?: readonly number[];
+    /** @description One of them has sent the report. */
+    readonly reported: boolean;
+    /** @description The ID of their network, if all have joined from the same one. */
+    readonly network?: string;
+};
 export type Raid = {
     /** @description Who made the placement. */
     readonly user: string;
     readonly colour: number;
-    /** @description The most likely one first. They may overlap. For a report or a placement, there is at least one. */
+    /** @description The painter's party first. They may overlap. For a report or a placement, there is at least one. */
     readonly crowds: readonly Crowd[];
     /** @description The node could not check the networks of all painters in time. */
     readonly incomplete: boolean;
