@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  checkDesk, confirmStep, countTaps, entry, highlighted, openWithRole, pollFor, press, section, tab, taskShare, tilesOf,
-  touch, waitVisible,
+  checkDesk, confirmStep, countTaps, entry, highlighted, openWithRole, picture, pollFor, press, section, tab,
+  taskShare, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import {
   adminApi, api, check, ignoreFaults, open, PHONE, placeAs, sendAs, settings, shot, SOON_MS, tokens, until, waitIdle,
@@ -97,26 +97,28 @@ check("reports have three buttons, appear by themselves, and never move under a 
   await waitVisible(host, "No open reports");
 });
 
-check("the whole party is never highlighted, and its preview warns first", async () => {
+check("nothing is chosen in advance, and the preview warns before the whole party goes", async () => {
   await report("Ana", SCRIBBLE[2], "scribble");
   await pollFor(host, entry(host, "scribble"));
   await pressHighlighted();
-  const party = entry(host, "from the network");
-  await party.getByText("Those who reported or repaired the picture are left out (1).").waitFor();
-  assert.equal(await party.locator(".main").count(), 0);
-  await checkDesk(host, "party-suggestions");
-  await press(host, "Preview", party);
-  await waitVisible(host, /12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-step h2 + .desk-large");
+  const party = picture(host, "12 people");
+  await party.getByText("one sent the report").waitFor();
+  assert.equal(await host.locator(".desk-step :checked:visible").count(), 0);
+  assert.ok(await host.getByRole("button", { name: "Remove the drawing" }).isDisabled());
+  await checkDesk(host, "party-pictures");
+  await touch(host, party);
+  await touch(host, host.getByLabel("Also ban 12 people"));
+  await waitVisible(host, "Whole board");
+  await waitVisible(host, /12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-pinned");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
   await checkDesk(host, "party-large");
   await host.getByLabel("Reason").press("Enter");
   await pressHighlighted(); // Cancel would be disabled if Enter had confirmed
-  await waitVisible(host, "Who took part?");
+  await entry(host, "scribble").waitFor();
   assert.deepEqual(await bannedUsers(), []);
 });
 
 check("the warning follows the plan, and names only the large share", async () => {
-  await host.keyboard.press("Escape");
   await tab(host, "area");
   await press(host, "Choose an area");
   for (const [label, value] of Object.entries({ X: 30, Y: 7, Width: 4, Height: 1 })) {
@@ -145,16 +147,16 @@ check("the warning follows the plan, and names only the large share", async () =
   await press(host, "Hide the desk");
 });
 
-check("the highlighted buttons ban only the troll, in at most 6 taps, after an uncovered preview", async () => {
+check("the troll's picture bans only the troll, in at most 6 taps, after an uncovered preview", async () => {
   const asked = host.waitForEvent("requestfinished", (request) => request.url().includes("raid?removal="));
   const taps = await countTaps(host, async () => {
     await touch(host, host.locator("#desk-open"));
     await entry(host, "scribble").waitFor();
     await pressHighlighted();
-    await waitVisible(host, /Only .?Grim/);
-    await pressHighlighted();
-    await waitVisible(host, /Ban .?Grim.? for 12 hr/);
-    assert.deepEqual([await host.isVisible(".desk-large"), await highlighted(host)], [false, ["Ban and roll back"]]);
+    await touch(host, picture(host, TROLL));
+    await touch(host, host.getByLabel("Also ban 1 person"));
+    await waitVisible(host, "Whole board");
+    assert.deepEqual([await host.isVisible(".desk-large"), await highlighted(host)], [false, ["Remove and ban"]]);
     await assertPreviewUncovered();
     await checkDesk(host, "party-preview");
     console.log(`share of a step: ${await taskShare(host)}`);
@@ -181,10 +183,10 @@ check("the desk says if somebody still paints like the troll, until the removal 
   await waitVisible(host, "Banned");
   await checkDesk(host, "party-straggler");
   await press(host, "Look…", notice);
-  await waitVisible(host, "Who took part?");
+  await waitVisible(host, "Which of these should go?");
   assert.doesNotMatch(await host.innerText(".desk-step"), /Grim/, "the step is not about the removed troll");
-  await pressHighlighted();
-  await waitVisible(host, /Ban .?Snarl.? for 12 hr/);
+  await touch(host, picture(host, "Snarl"));
+  await waitVisible(host, "tiles will change");
   await host.keyboard.press("Escape");
   await notice.waitFor();
   await tab(host, "log");

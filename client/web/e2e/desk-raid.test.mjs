@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
-  checkDesk, closePages, confirmStep, countTaps, drag, entry, highlighted, lookAt, openWithRole, pollFor, press,
-  section, tab, tilesOf, touch, waitVisible,
+  checkDesk, closePages, confirmStep, countTaps, drag, entry, highlighted, lookAt, openWithRole, picture, pollFor,
+  press, section, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, open, PHONE, placeAs, RED, suite, tokens, until, waitPixel, WHITE } from "./harness.mjs";
 import { openPast, setLanguage } from "./panels.mjs";
@@ -51,15 +51,15 @@ const report = (reporter, x, y) => api("/api/v1/reports", {
   body: JSON.stringify({ x, y, reason: "picture" }),
 });
 
-/** Goes from the badge of a report to the preview of the first suggestion, which must have this title. */
+/** Goes from the badge of a report to the preview of a ban. title is that of the picture to tap. */
 async function previewRaid(page, title) {
   await pollFor(page, page.locator("#desk-open .desk-badge"));
   await touch(page, page.locator("#desk-open"));
   await press(page, "Remove…", page.locator(".desk-report"));
-  const first = page.locator(".desk-step li").first();
-  assert.match(await first.innerText(), title);
+  await touch(page, picture(page, title));
+  await touch(page, page.getByLabel("Also ban"));
+  await waitVisible(page, "Whole board");
   await checkDesk(page, "raid");
-  await press(page, "Preview", first);
 }
 
 let host, clean;
@@ -89,8 +89,8 @@ check("a troll with 200 names is gone in at most 6 taps", async () => {
   await until(async () => !clean.equals(await boardPicture()));
 
   const taps = await countTaps(host, async () => {
-    await previewRaid(host, /201 names from the network of .?Troll/);
-    for (const text of ["Ban 200 names for 12 hr", /200 of 35\d active painters/, "left out: Mo.", "200 placements will be hidden"]) await waitVisible(host, text);
+    await previewRaid(host, "200 people");
+    for (const text of ["Also ban 200 people", /200 of 35\d active painters/, "200 placements will be hidden"]) await waitVisible(host, text);
     await checkDesk(host, "group");
     await touch(host, host.getByLabel("Close this network"));
     await confirmStep(host);
@@ -163,7 +163,9 @@ check("the smallest phone searches and pages the lists, and one undo reverses th
 
   await tab(host, "area");
   await press(host, "Whole board");
-  await entry(host, "201 names from one network, all new in the last").waitFor();
+  await press(host, "Remove…", entry(host, "201 names from one network, all new in the last"));
+  for (const text of ["Ban 200 names for 12 hr", "left out: Mo.", "only their provider"]) await waitVisible(host, text);
+  await press(host, "Cancel");
   await host.getByLabel("Find a name").fill("Troll");
   await press(host, "Tick all matches (200)");
   await press(host, "Roll back (200)…");
@@ -309,18 +311,24 @@ check("the filters and a report find an audience from 120 networks, and it is go
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
   await tab(host, "reports");
   await press(host, "Remove…", host.locator(".desk-report"));
-  await press(host, "Preview", entry(host, /120 names painted here/));
+  await touch(host, picture(host, "120 people"));
   await press(host, "Check the names…");
   await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
-  for (const stepBefore of ["Ban 120 names", "Who took part?"]) {
-    await press(host, "Cancel");
-    await waitVisible(host, stepBefore);
-  }
+  await press(host, "Cancel");
+  await waitVisible(host, "Also ban 120 people");
+  const raided = await boardPicture();
+  await confirmStep(host); // without a ban
+  await waitBoard(whole);
+  assert.deepEqual(await bannedUsers(), bannedBefore);
+  assert.ok(!(await adminApi("jobs", "GET"))[0].removal, "a removal would also hide their groups");
+  await press(host, "Undo");
+  await waitBoard(raided);
+  await host.locator('.desk-notice[data-tone="good"]').waitFor();
   await press(host, "Hide the desk");
 
   const taps = await countTaps(host, async () => {
-    await previewRaid(host, /120 names painted here in .?black/);
-    await waitVisible(host, "Ban 120 names for 12 hr");
+    await previewRaid(host, "120 people");
+    await waitVisible(host, "Also ban 120 people");
     await confirmStep(host);
   });
   assert.ok(taps <= 6, `${taps} taps`);

@@ -28,6 +28,7 @@ export const isPhone = (page) => page.viewportSize().width < 640;
 export const tab = (page, name) => touch(page, page.locator(`#desk-${name}`));
 export const section = (page, title) => touch(page, page.locator("#desk summary", { has: page.getByText(title, { exact: true }) }));
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
+export const picture = (page, hasText) => page.locator(".desk-party", { hasText }).first();
 export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
 
 /** The labels of the desk's highlighted buttons that are on screen. */

@@ -3,8 +3,10 @@
 package e2e
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testport"
@@ -46,6 +48,34 @@ func TestDeskParty(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, 0, "--width", "100", "--height", "70", "--trusted-proxies", "127.0.0.1/32")
 	runScript(t, s, "desk-party.test.mjs", t.ArtifactDir())
+}
+
+// TestDeskPictures fails if a misleading report leaves a host no way to remove just the offending drawing.
+func TestDeskPictures(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, 0)
+	s.importHistory(t, slowTrollAndScribblers(), "--width=400", "--height=100", "--cooldown=0s")
+	s.mustStart(t)
+	runScript(t, s, "desk-pictures.test.mjs", t.ArtifactDir())
+}
+
+// slowTrollAndScribblers returns a history as CSV. A troll places a tile every five hours, from (20, 20) to (24, 20).
+// 300 people scribble around (350, 50), each at a time of their own.
+func slowTrollAndScribblers() []byte {
+	csv := []byte("ts,user,x_coordinate,y_coordinate,color\n")
+	add := func(hoursAgo int, user string, x, y, colour int) {
+		at := time.Now().Add(-time.Duration(hoursAgo) * time.Hour)
+		csv = fmt.Appendf(csv, "%d,%s,%d,%d,%d\n", at.UnixMilli(), user, x, y, colour)
+	}
+	for person := range 300 {
+		for i := range 6 {
+			add(400-person, fmt.Sprint("Scribbler ", person), 340+person%7*3+i%3, 40+person%11*2+i/3, 1+person%15)
+		}
+	}
+	for i := range 5 {
+		add(25-5*i, "Slowpoke", 20+i, 20, 3)
+	}
+	return csv
 }
 
 // TestNextEvent fails if a host on a phone cannot end an event, or if its page needs the node. The host works on an edge.

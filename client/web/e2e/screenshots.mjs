@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { connectBrowser } from "./chromium.mjs";
-import { adminApi, placeAs, WAIT } from "./server.mjs";
+import { adminApi, placeAs, sendAs, tokens, WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 const DESKTOP = { viewport: { width: 1120, height: 760 } };
@@ -52,20 +52,19 @@ test("close up on a phone, with the details of a tile", async () => {
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "phone.png") });
 });
 
-test("the desk, with the painters of an area", async () => {
-  for (let i = 0; i < 3; i++) await placeAs(`troll ${i + 1}`, 150 + i, 100, 3);
+test("the desk, with the pictures of a report", async () => {
+  const word = ["#...###.#..", "#...#.#.#..", "#...#.#.#..", "#...#.#.#..", "###.###.###"];
+  for (const [y, row] of word.entries()) {
+    for (const { index: x } of row.matchAll(/#/g)) await placeAs(`troll ${x}-${y}`, 150 + x, 100 + y, 15);
+  }
+  await sendAs(tokens.get("ada"), "POST", "reports", { x: 154, y: 102, reason: "picture" });
   const { link } = await adminApi("moderators", "POST", { name: "Hal", role: "host" });
   const page = await open(DESKTOP, `/${new URL(link).hash}`);
   await page.locator("#desk-welcome").waitFor(WAIT);
-  await page.click("#desk-area");
-  await page.getByRole("button", { name: "Choose an area" }).first().click();
-  const { x, y, width, height } = await page.locator("#board").boundingBox();
-  await page.mouse.move(x + width / 2 - 60, y + height / 2 - 70);
-  await page.mouse.down();
-  await page.mouse.move(x + width / 2 + 20, y + height / 2 + 20, { steps: 2 });
-  await page.mouse.up();
-  await page.locator("#desk").getByRole("button", { name: "Who painted here?" }).click();
-  await page.locator("#desk li", { hasText: "Tiles visible" }).first().waitFor(WAIT);
+  await page.click("#desk-reports");
+  await page.getByRole("button", { name: "Remove…" }).click();
+  await page.locator(".desk-party").first().click();
+  await page.getByRole("button", { name: "Before" }).click();
   await waitIdle(page);
   await page.screenshot({ path: join(PLACED_ARTIFACTS, "desk.png") });
 });

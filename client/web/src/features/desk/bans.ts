@@ -19,7 +19,10 @@ const REASON_CHARS_MAX = 99;
 
 export const banText = (untilMs: number) => (untilMs > PERMANENT_MS ? t("desk.bannedForGood") : t("desk.bannedUntil", { time: timeText(untilMs) }));
 
-/** The fields for a ban's length and reason. Unless the ban is required, they offer "No ban", and an optional ban starts as that. */
+/**
+ * The fields for a ban's length and reason. An optional or a proposed ban also offers "No ban", and an optional one
+ * starts as that. A ticked ban has a tick box elsewhere, and starts as long as a proposed one.
+ */
 export class BanFields {
   readonly element: HTMLElement;
   readonly length: HTMLSelectElement;
@@ -27,10 +30,12 @@ export class BanFields {
   readonly #desk: Desk;
   #fromMs: number | undefined; // when the ban was first sent; another try must send the same request
 
-  constructor(desk: Desk, need: "optional" | "proposed" | "required", note: Child = "") {
+  constructor(desk: Desk, need: "optional" | "proposed" | "required" | "ticked", note: Child = "") {
     this.#desk = desk;
     const lengths = [[0, t("desk.noBan")], ...LENGTHS_MS.map((ms) => [ms, duration(ms)] as const), [Infinity, t("desk.forGood")]] as const;
-    this.length = select(need === "required" ? lengths.slice(1) : lengths, need === "proposed" ? LENGTHS_MS.at(-1) : undefined);
+    const isDecided = need === "required" || need === "ticked";
+    const startMs = need === "proposed" || need === "ticked" ? LENGTHS_MS.at(-1) : undefined;
+    this.length = select(isDecided ? lengths.slice(1) : lengths, startMs);
     const details = stack(note, field(t("desk.reason"), this.reason));
     details.hidden = this.lengthMs === 0;
     this.length.addEventListener("change", () => {
@@ -38,7 +43,7 @@ export class BanFields {
       details.hidden = this.lengthMs === 0;
       details.scrollIntoView({ block: "nearest" });
     });
-    this.element = stack(field(need === "required" ? t("desk.banLength") : t("desk.alsoBan"), this.length), details);
+    this.element = stack(field(isDecided ? t("desk.banLength") : t("desk.alsoBan"), this.length), details);
   }
 
   /** 0 for no ban, and Infinity for a permanent one. */

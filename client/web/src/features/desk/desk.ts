@@ -18,6 +18,8 @@ type Variant = "" | "main" | "danger" | "small";
 export interface Step {
   readonly title: string;
   readonly body: readonly Child[];
+  /** It stays above the buttons while the body scrolls. */
+  readonly pinned?: readonly Child[];
   readonly marks?: Marks;
   /** The step needs the board, so a phone shows it in a low sheet. */
   readonly low?: boolean;
@@ -179,6 +181,7 @@ export class Desk {
     const title = h("h2", { tabindex: -1 }, step.title);
     this.stepHolder.replaceChildren(h("form", { submit: (e) => e.preventDefault() },
       h("div", { class: "desk-scroll desk-stack", tabindex: 0 }, title, ...step.body),
+      h("div", { class: "desk-pinned" }, ...(step.pinned ?? [])),
       h("div", { class: "desk-row desk-foot" }, cancel, action ? submit : ""),
     ));
     this.#buttons = { cancel, submit };

@@ -8,7 +8,7 @@ import { duration, field, hint, select } from "./widgets.ts";
 
 const AGES_MS = [2, 10, 30, 120].map((minutes) => minutes * MINUTE_MS);
 
-export const colourText = (desk: Desk, colour: number) => colourName(desk.settings.palette[colour]?.name ?? String(colour));
+const colourText = (desk: Desk, colour: number) => colourName(desk.settings.palette[colour]?.name ?? String(colour));
 
 /** The filters by the age of the name and by colour. */
 export class Filters {

@@ -2,7 +2,7 @@
 
 import { h, setText, t, userWords } from "../../app.js";
 import type { Painter, PainterGroup } from "../../protocol/api.gen.ts";
-import type { Desk, Step } from "./desk.ts";
+import type { Desk } from "./desk.ts";
 import { PAGE_ROWS, Search } from "./lists.ts";
 import { confirmRollback } from "./rollback.ts";
 import { MINUTE_MS } from "./schedule.ts";
@@ -18,24 +18,12 @@ const LARGE_SHARE = 1 / 3;
 /** Further groups wait behind a button, so that they do not bury the painters. */
 const GROUPS_SHOWN = 2;
 
-/** People whom a moderator may remove together. */
-interface Suspects {
-  /** Their network, if that is what they share. */
-  readonly group: PainterGroup | undefined;
-  readonly scope: Scope;
-  /** How many people have painted within the scope. Only a network is compared with that. */
-  readonly painters: number;
-  /** Nothing but their network speaks against them. */
-  readonly risky: boolean;
-  /** Warnings for the preview. */
-  readonly notes?: readonly string[];
-  /** Where Cancel leads from the preview. */
-  readonly back?: Step["back"];
-}
-
 /** A group in a list of painters. */
-interface Found extends Omit<Suspects, "risky"> {
+interface Found {
   readonly group: PainterGroup;
+  readonly scope: Scope;
+  /** How many people have painted within the scope. */
+  readonly painters: number;
   fetchMembers(): Promise<readonly Painter[]>;
 }
 
@@ -64,48 +52,47 @@ function groupItem(desk: Desk, found: Found): HTMLElement {
   const remove = async () => {
     const members = await found.fetchMembers();
     if (members.length === 0) return desk.showNotice("busy", t("desk.nobody"));
-    await confirmGroup(desk, { ...found, risky: true }, members, members);
+    await confirmGroup(desk, found, members, members);
   };
   return Object.assign(item(title, lines, desk.button(`${t("desk.remove")}…`, remove)), { className: "desk-group" });
 }
 
 /** Warns of a network that is really a proxy, and names the remedy. Returns "" for any other network. */
-export function proxyText({ proxy }: PainterGroup): string {
+function proxyText({ proxy }: PainterGroup): string {
   if (!proxy) return "";
   return proxy === "unknown" ? t("desk.viaProxy") : t("desk.viaCdn", { name: proxy });
 }
 
 /** Previews the ban and rollback of the chosen members. */
-export function confirmGroup(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
-  const { group, scope, painters, risky, notes = [], back } = found;
+function confirmGroup(desk: Desk, found: Found, members: readonly Painter[], chosen: readonly Painter[]): Promise<void> {
+  const { group, scope, painters } = found;
   const arrivedMs = (p: Painter) => p.arrived_ms ?? 0;
   const old = chosen.filter((p) => desk.nowMs - arrivedMs(p) > NEW_MS).length;
-  const mayBeSchool = group && (old > 0 || chosen.length >= painters * LARGE_SHARE);
+  const mayBeSchool = old > 0 || chosen.length >= painters * LARGE_SHARE;
   const doubts = [
     old > 0 && members.length > 1 ? t("desk.notNew", { n: old, time: duration(NEW_MS) }) : "",
     mayBeSchool ? t("desk.school") : "",
   ];
-  const lastArrivedMs = group?.last_arrived_ms ?? Math.max(...members.map(arrivedMs));
-  const newest = chosen.filter((p) => arrivedMs(p) >= lastArrivedMs - NEWEST_MS);
-  const takeNewest = () => confirmGroup(desk, found, members, newest);
-  const above = [
-    group?.proxy ? warning(proxyText(group)) : "",
-    warning([...notes, ...doubts].filter(Boolean).join(" ")),
-  ];
+  const newest = chosen.filter((p) => arrivedMs(p) >= group.last_arrived_ms - NEWEST_MS);
+  const take = (some: readonly Painter[]) => confirmGroup(desk, found, members, some);
+  const above = [warning(proxyText(group)), warning(doubts.filter(Boolean).join(" "))];
   const areSomeNewer = newest.length > 0 && newest.length < chosen.length;
-  const below = members.length === 1 ? "" : row(
-    desk.button(`${t("desk.chooseNames")}…`, () => chooseMembers(desk, found, members, chosen)),
-    areSomeNewer ? desk.button(t("desk.newest", { n: newest.length }), takeNewest) : "",
+  const buttons = members.length === 1 ? "" : row(
+    desk.button(`${t("desk.chooseNames")}…`, () => chooseNames(desk, members, chosen, take)),
+    areSomeNewer ? desk.button(t("desk.newest", { n: newest.length }), () => take(newest)) : "",
   );
+  const below = stack(buttons, hint(t("desk.networkIsBlock")));
   // A raid seldom keeps to the area in which it was noticed. A part of the past does.
-  const options = { ban: true, everywhere: !scope.until_ms, risky, above, below, back };
-  return confirmRollback(desk, chosen, scope, { ...options, ...(group && { network: group.network }) });
+  const options = { ban: true, everywhere: !scope.until_ms, risky: true, above, below, network: group.network };
+  return confirmRollback(desk, chosen, scope, options);
 }
 
 const joinedText = (p: Painter) => (p.arrived_ms ? t("desk.joined", { time: timeText(p.arrived_ms) }) : "");
 
-/** Lists the members, newest first, and lets the moderator untick some. */
-function chooseMembers(desk: Desk, found: Suspects, members: readonly Painter[], chosen: readonly Painter[]): void {
+/** Lists the members, newest first, and lets the moderator untick some. Both buttons lead on to use. */
+export function chooseNames(
+  desk: Desk, members: readonly Painter[], chosen: readonly Painter[], use: (ticked: readonly Painter[]) => unknown,
+): void {
   const ticked = new Set(chosen);
   const sorted = [...members].sort((a, b) => (b.arrived_ms ?? 0) - (a.arrived_ms ?? 0));
   const count = h("p", { role: "status" });
@@ -136,8 +123,8 @@ function chooseMembers(desk: Desk, found: Suspects, members: readonly Painter[],
   const submit = desk.openStep({
     title: t("desk.chooseNames"),
     body: [count, ...search.run()],
-    back: () => confirmGroup(desk, found, members, chosen),
-    action: { label: t("desk.preview"), run: () => confirmGroup(desk, found, members, members.filter((p) => ticked.has(p))) },
+    back: () => use(chosen),
+    action: { label: t("desk.preview"), run: () => use(members.filter((p) => ticked.has(p))) },
   });
   showCount();
 }

@@ -4,11 +4,11 @@ import { h, Refused, setText, t } from "../../app.js";
 import { characterOf } from "../../page/board/keys.ts";
 import type { EventEffect, Rect, RemovalSize } from "../../protocol/api.gen.ts";
 import { followCloseUp } from "./close-up.ts";
-import type { Desk, Step } from "./desk.ts";
+import type { Desk } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
-import { isWholeBoard, wholeBoard } from "./scope.ts";
+import { isWholeBoard, union, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
-import { question, type Child } from "./widgets.ts";
+import { question, row, stack, type Child } from "./widgets.ts";
 
 const POLL_MS = 400;
 /** After this many polls, the desk stops waiting for an action and refers to the log. */
@@ -37,6 +37,8 @@ export async function dryRun<T extends Result>(desk: Desk, path: string, request
 export interface Plan extends Result {
   repeat(query: string): Promise<Result>;
   readonly area: Rect;
+  /** The board shows at least this, besides the tiles that would change. */
+  readonly view?: Rect;
   readonly summary: readonly Child[];
   /** Does it. A plan without run would change nothing. */
   readonly run: (() => Promise<void>) | null;
@@ -45,19 +47,26 @@ export interface Plan extends Result {
 interface Preview {
   /** Returns the heading, and the label of the button that confirms. They may depend on the controls. */
   words(): readonly [title: string, label: string];
+  /** The heading is a whole question, and not the name of an action. */
+  readonly isQuestion?: boolean;
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
-  readonly back?: Step["back"];
+  /** A control that stays in sight while a long step scrolls. The warning and the switch then do so too. */
+  readonly pinned?: HTMLElement;
   /** The step is risky even if its plan is not large. */
   readonly risky?: boolean | undefined;
   /** Returns the values of the controls on which the plan depends. */
   key?(): unknown;
   plan(): Promise<Plan>;
+  /** Called when a control has changed, before words and key. */
+  onChange?(): void;
+  onClose?(): void;
 }
 
 /** Opens a preview, unless it has neither an effect nor controls that could give it one. It can be confirmed only while it shows its current plan. */
 export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
-  const { above = [], controls = [] } = preview;
+  const { above = [], controls = [], pinned } = preview;
+  const asQuestion = (title: string) => (preview.isQuestion ? title : question(title));
   let plan = await preview.plan();
   if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"), ...eventLines(plan));
   const firstImage = await decode(plan);
@@ -72,13 +81,14 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     const area = isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
     const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(area); // otherwise the camera stays where the moderator has moved it
     marks.area = area;
-    result.replaceChildren(h("div", {}, ...plan.summary, ...eventLines(plan)), image ? pictureSwitch.element : "");
+    result.replaceChildren(h("div", {}, ...plan.summary, ...eventLines(plan)), pinned ? "" : pictureSwitch.element);
+    pictureSwitch.element.hidden = !image;
     const { picture: rect, shrink, repeat } = plan;
     const picture = image && { rect, image };
     pictureSwitch.set(picture);
     stopCloseUp();
     if (picture && shrink) stopCloseUp = followCloseUp(desk, picture, shrink, (query) => repeat(query).then(pictureOf));
-    if (isNewArea) desk.overlay.frame((image && (shrink ? rect : changedRect(desk, rect, image))) ?? area);
+    if (isNewArea) desk.overlay.frame(viewOf(desk, plan, image) ?? area);
     showSize(sizeWarning, plan.size);
     desk.setRisky(Boolean(preview.risky || plan.size?.large));
     submit.disabled = plan.run === null;
@@ -100,8 +110,9 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   };
   let key = JSON.stringify(preview.key?.());
   const change = () => {
+    preview.onChange?.();
     const [title, label] = preview.words();
-    setText(submit.form!.querySelector("h2")!, question(title));
+    setText(submit.form!.querySelector("h2")!, asQuestion(title));
     setText(submit, label);
     const before = key;
     key = JSON.stringify(preview.key?.());
@@ -110,14 +121,22 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const [title, label] = preview.words();
   desk.page.placing.select(null);
   const submit = desk.openStep({
-    title: question(title),
-    body: [sizeWarning, ...above, result, h("div", { class: "desk-stack", change }, ...controls)],
+    title: asQuestion(title),
+    body: [pinned ? "" : sizeWarning, ...above, result, stack(...controls)],
+    pinned: pinned ? [sizeWarning, row(pictureSwitch.element, pinned)] : [],
     marks,
-    back: preview.back,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),
   });
+  listening.signal.addEventListener("abort", () => preview.onClose?.());
+  submit.form!.addEventListener("change", change);
   show(firstImage);
+}
+
+/** Returns the part of the board that a plan's preview has to show, if there is one. */
+function viewOf(desk: Desk, { picture, shrink, view }: Plan, image: ImageBitmap | undefined): Rect | undefined {
+  const changed = image && (shrink ? picture : changedRect(desk, picture, image));
+  return changed && view ? union(changed, view) : (changed ?? view);
 }
 
 /** Fills the warning about a large removal, and scrolls to it when it appears. It names only the large shares. */
@@ -179,7 +198,7 @@ function beforeAfter(desk: Desk, marks: Marks, signal: AbortSignal): { element: 
   const before = h("button", { type: "button", "aria-keyshortcuts": "B", title: "B", click: () => show(false) }, inPast ? t("desk.then") : t("desk.before"));
   const after = h("button", { type: "button", click: () => show(true) }, inPast ? t("desk.liveAfter") : t("desk.after"));
   window.addEventListener("keydown", (e) => {
-    if (characterOf(e) === "b" && !(e.target as Element).matches("input, select, textarea")) show(!marks.picture);
+    if (characterOf(e) === "b" && !(e.target as Element).matches("input:not([type=checkbox]), select, textarea")) show(!marks.picture);
   }, { signal, capture: true });
   const set = (next: Marks["picture"]) => {
     picture = next;

@@ -6,11 +6,11 @@ import { clamp } from "../../protocol/grid.ts";
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { findParties, showParties } from "./parties.ts";
 import { nameButton } from "./person.ts";
 import {
   authorText, confirmDeleteTemplate, confirmRemoveGroup, openGroup, removeGroupButton, templatePicture,
 } from "./player-groups.ts";
-import { findRaid, showRaid } from "./raid.ts";
 import { painterButton } from "./reasons.ts";
 import { confirmRollback } from "./rollback.ts";
 import { BEGINNING_MS, DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
@@ -148,7 +148,7 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
     nameButton(desk, r.user),
     timingButton(desk, r.user),
   ];
-  const remove = async () => showRaid(desk, await findRaid(desk, { report: r.id }), tile);
+  const remove = async () => showParties(desk, await findParties(desk, { report: r.id }), r);
   const lines = [subject, ...reportLines(desk, r)];
   const element = item(reasonText(r.reason), lines, ...quotes(r), buttons(desk, r, remove, subject, rare));
   element.prepend(picture(desk, r));

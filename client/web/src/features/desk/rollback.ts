@@ -3,7 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
-import type { Desk, Step } from "./desk.ts";
+import type { Desk } from "./desk.ts";
 import { groupChangesText } from "./player-groups.ts";
 import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
@@ -30,7 +30,6 @@ interface RollbackOptions {
   /** What the preview shows above and below its result. */
   readonly above?: readonly Child[];
   readonly below?: Child;
-  readonly back?: Step["back"];
   onDone?(): void;
 }
 
@@ -72,7 +71,7 @@ export function confirmRollbackAll(desk: Desk, scope: Scope): Promise<void> {
 
 /** Previews the rollback of some users, and offers to ban them. */
 export function confirmRollback(desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {}): Promise<void> {
-  const { network, risky, above = [], below = "", back, onDone } = options;
+  const { network, risky, above = [], below = "", onDone } = options;
   const users = targets.map((target) => target.id ?? target.user);
   const ban = new BanFields(desk, options.ban ? "proposed" : "optional");
   const everywhere = h("input", { type: "checkbox", checked: options.everywhere === true });
@@ -98,7 +97,6 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
   return openPreview(desk, {
     words,
     above,
-    back,
     risky,
     controls: [
       below,
@@ -113,7 +111,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
 
 /** No users means everybody. */
 type Request = Scope & { readonly users: readonly string[] };
-type Sanctions = Pick<RemovalRequest, "ban_until_ms" | "reason" | "close_network">;
+export type Sanctions = Pick<RemovalRequest, "ban_until_ms" | "reason" | "close_network">;
 
 const isEmpty = ({ tiles, hidden, events = [] }: RollbackPlan | RemovalPlan) => tiles === 0 && !hidden && events.every((event) => event.left_out);
 
@@ -127,6 +125,35 @@ async function planJob(desk: Desk, request: Request): Promise<Plan> {
   };
   const summary = [h("p", {}, sentences(effectText(plan), outside)), hint(scopeText(desk, plan.job))];
   return { ...plan, area: plan.job.rect, summary, run: isEmpty(plan) ? null : run };
+}
+
+/**
+ * Plans a rollback that changes nothing but tiles. Many users take several jobs, because a removal would also hide
+ * their groups and reports. These jobs name only the players, who are the request's users without the staff.
+ */
+export async function planTilesOnly(desk: Desk, request: Request, players: readonly string[]): Promise<Plan> {
+  if (request.users.length <= JOB_USERS_MAX) return planJob(desk, request);
+  const plan = await dryRun<RemovalPlan>(desk, "removals", request);
+  const outside = outsideText(desk, request);
+  const start = async (part: Parameters<typeof runJob>[1]) => {
+    return runJob(desk, part, (await dryRun<RollbackPlan>(desk, "rollback", part)).job);
+  };
+  const jobs: Job[] = [];
+  const undo = async () => {
+    for (const job of jobs) await start({ undo: job.id });
+    desk.showNotice("good", t("desk.undone", { n: plan.tiles }));
+    desk.changed();
+  };
+  const run = async () => {
+    for (let i = 0; i < players.length; i += JOB_USERS_MAX) {
+      const job = await start({ ...request, users: players.slice(i, i + JOB_USERS_MAX) });
+      if (job) jobs.push(job);
+    }
+    const placed = Math.min(plan.tiles, jobs.reduce((sum, job) => sum + job.placed, 0)); // jobs may share tiles
+    desk.showNotice("good", sentences(outcomeText(placed, plan), outside), desk.button(t("desk.undo"), undo));
+  };
+  const summary = [h("p", {}, sentences(effectText(plan), outside)), hint(scopeText(desk, plan.removal))];
+  return { ...plan, area: plan.removal.rect, summary, run: isEmpty(plan) ? null : run };
 }
 
 /** A button that undoes a job. subject is the rollback, clear or stamp that the job concerns, which is the job itself unless that is an undo. */
@@ -167,7 +194,7 @@ async function runJob(desk: Desk, request: Request | { readonly undo: string }, 
 }
 
 /** sanctions is called when the moderator confirms. What it returns does not change the plan. */
-async function planRemoval(desk: Desk, request: Request, sanctions: () => Sanctions): Promise<Plan> {
+export async function planRemoval(desk: Desk, request: Request, sanctions: () => Sanctions): Promise<Plan> {
   const plan = await dryRun<RemovalPlan>(desk, "removals", request);
   const outside = outsideText(desk, request);
   const run = async () => {

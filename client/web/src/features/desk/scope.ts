@@ -37,6 +37,13 @@ export const sinceOf = (nowMs: number, period: HTMLSelectElement) => Math.max(BE
 
 export const wholeBoard = ({ settings }: Board): Rect => ({ x: 0, y: 0, width: settings.width, height: settings.height });
 
+/** The smallest rectangle around two others. */
+export function union(a: Rect, b: Rect): Rect {
+  const [x, y] = [Math.min(a.x, b.x), Math.min(a.y, b.y)];
+  const [right, bottom] = [Math.max(a.x + a.width, b.x + b.width), Math.max(a.y + a.height, b.y + b.height)];
+  return { x, y, width: right - x, height: bottom - y };
+}
+
 /** Whether an area covers the board. It may be larger, because a board that has shrunk keeps its hidden tiles. */
 export function isWholeBoard({ settings }: Board, rect: Rect | undefined): boolean {
   return !rect || (rect.x === 0 && rect.y === 0 && rect.width >= settings.width && rect.height >= settings.height);

@@ -3,8 +3,7 @@
 import { h, t } from "../../app.js";
 import type { Painter, Raid } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
-import { findRaid, showRaid } from "./raid.ts";
-import { wholeBoard } from "./scope.ts";
+import { findParties, showParties } from "./parties.ts";
 import { closeButton, names } from "./widgets.ts";
 
 /** The desk asks about a removal for this long. What it has found by then stays in the notice. */
@@ -68,7 +67,8 @@ export class Stragglers {
     this.#askedAt = performance.now();
     for (const watch of this.#watches.filter(({ untilMs }) => untilMs > this.#askedAt)) {
       // Nobody has asked for this, so a failure is not worth a message.
-      watch.people = await findRaid(this.#desk, { removal: watch.removal }).then(peopleOf, () => watch.people);
+      const raid = this.#desk.server.get<Raid>(`raid?removal=${watch.removal}`);
+      watch.people = await raid.then(peopleOf, () => watch.people);
     }
     this.#isAsking = false;
     this.#show();
@@ -91,10 +91,10 @@ export class Stragglers {
 
   async #look(watch: Watch): Promise<void> {
     const desk = this.#desk;
-    const raid = await findRaid(desk, { removal: watch.removal });
-    watch.people = peopleOf(raid);
+    const found = await findParties(desk, { removal: watch.removal });
+    if (found.parties.length > 0) return showParties(desk, found);
+    watch.people = [];
     this.#show();
-    if (watch.people.length > 0) showRaid(desk, raid, wholeBoard(desk));
-    else desk.showNotice("good", t("desk.nobodyLeft"));
+    desk.showNotice("good", t("desk.nobodyLeft"));
   }
 }

@@ -69,6 +69,8 @@ export class Placing {
 
   /** Called when the selection has changed, or the selected tile may have another colour. */
   onSelect: () => void = () => {};
+  /** While it is set, a tap or Enter only passes its tile to it. */
+  onPick: ((tile: Point) => void) | null = null;
   /** Opens the list of a user's tiles. Features use this name, so it has to stay (app.ts). */
   onWhose: (user: string) => void = () => {};
   /** Asked before each placement. After a no, the tile stays selected. */
@@ -141,6 +143,7 @@ export class Placing {
     }
     this.#cursor.set(null);
     if (tile === null) return this.select(null);
+    if (this.onPick) return this.onPick(tile);
     if (touch && !inspect && this.#chooseAtOnce(tile, px, py)) return;
     const { zoom } = this.#stage.camera.view;
     if (zoom < (inspect && !touch ? ZOOM_INSPECT : ZOOM_AIM)) {
@@ -250,6 +253,7 @@ export class Placing {
     if (this.marking && !shift) return this.press();
     const tile = this.#keyTile;
     if (tile === null || this.#disabled) return;
+    if (this.onPick) return this.onPick(tile);
     if (!this.#stage.closeEnough) return this.#stage.show(tile, ZOOM_CLOSE);
     if (this.#palette.colour === null) this.inspect();
     else if (shift && (this.marking || this.canMark)) this.#toggleMark(tile);

@@ -1,0 +1,125 @@
+// Reports that mislead, and a host who judges by the pictures on a small phone.
+
+import assert from "node:assert/strict";
+import {
+  checkDesk, checkLayout, coloursOf, confirmStep, entry, lookAt, openWithRole, picture, pollFor, press, tab, tilesOf,
+  touch, waitVisible,
+} from "./desk.mjs";
+import { adminApi, check, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
+import { setLanguage } from "./panels.mjs";
+
+const [BLANK, BLACK, PINK, RED, BLUE] = [0, 3, 4, 5, 13];
+let host;
+
+const bannedUsers = async () => (await adminApi("bans?active=1", "GET")).map((ban) => ban.user).sort();
+const waitPlain = (rect, colour) => until(async () => (await coloursOf(rect)).every((found) => found === colour));
+
+/** Lets some people take turns at painting tiles. */
+async function paint(people, tiles, colour) {
+  for (const [i, tile] of tiles.entries()) await placeAs(people[i % people.length], ...tile, colour);
+}
+
+async function openReport(reporter, x, y) {
+  await sendAs(tokens.get(reporter), "POST", "reports", { x, y, reason: "picture" });
+  const report = entry(host, `(${x}, ${y})`);
+  await pollFor(host, report);
+  await press(host, "Remove…", report);
+  await waitVisible(host, "Which of these should go?");
+}
+
+/** Counts the tiles in a party's picture. */
+const tilesIn = (card) => card.locator("canvas").evaluate((canvas) => {
+  const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+  return data.filter((value, i) => i % 4 === 3 && value > 0).length;
+});
+
+check("a framed artist keeps her square, and without a ban only that place changes", async () => {
+  host = await openWithRole({ ...PHONE, viewport: { width: 390, height: 664 } }, "Hedy", "host");
+  await tab(host, "reports");
+  const [square, elsewhere] = [{ x: 60, y: 60, width: 7, height: 7 }, { x: 110, y: 10, width: 4, height: 3 }];
+  await paint(["Ada"], tilesOf(square), BLUE);
+  await paint(["Fred"], tilesOf(square).filter(([x, y]) => x !== y && x + y !== 126), RED);
+  await paint(["Fred"], tilesOf(elsewhere), PINK);
+  await openReport("Fred", 63, 63);
+  const [ada, fred] = [picture(host, "Ada"), picture(host, "Fred")];
+  assert.deepEqual([await tilesIn(ada), await tilesIn(fred)], [49, 36]);
+  assert.match(await fred.innerText(), /sent the report[^]*painted over no\.\s\W?1/);
+  assert.doesNotMatch(await ada.innerText(), /report|painted over/);
+  await checkDesk(host, "pictures-framed");
+  await touch(host, fred);
+  await confirmStep(host);
+  await waitPlain(square, BLUE);
+  await waitPlain(elsewhere, PINK);
+  assert.deepEqual(await bannedUsers(), []);
+  await waitVisible(host, "No open reports");
+});
+
+check("a report on a cleaned tile shows the drawing too, and the host can spare one of its painters", async () => {
+  await paint(["Grim", "Snarl", "Tim"], tilesOf({ x: 150, y: 20, width: 7, height: 5 }), BLACK);
+  await paint(["Cleo"], tilesOf({ x: 152, y: 21, width: 3, height: 2 }), BLANK);
+  await openReport("Ada", 153, 22);
+  assert.equal(await tilesIn(picture(host, "Cleo")), 6);
+  await touch(host, picture(host, "3 people"));
+  await press(host, "Check the names…");
+  await touch(host, entry(host, "Tim").getByRole("checkbox"));
+  await press(host, "Preview");
+  await touch(host, host.getByLabel("Also ban 2 people"));
+  await confirmStep(host);
+  assert.deepEqual(await bannedUsers(), ["Grim", "Snarl"]);
+});
+
+check("an outline goes with its filling, and a tap or Enter adds the painter of what is left", async () => {
+  const all = { x: 200, y: 60, width: 7, height: 7 };
+  const isEdge = ([x, y]) => [200, 206].includes(x) || [60, 66].includes(y);
+  await paint(["Uma"], tilesOf({ x: 201, y: 61, width: 5, height: 1 }), BLUE); // it shows only in the preview
+  await paint(["Otto"], tilesOf(all).filter(isEdge), BLACK);
+  await paint(["Otto"], tilesOf(all).filter((tile) => !isEdge(tile)), PINK);
+  await paint(["Vic"], tilesOf({ x: 201, y: 67, width: 5, height: 1 }), RED);
+  await openReport("Ada", 203, 63);
+  assert.equal(await tilesIn(picture(host, "Otto")), 49);
+  await touch(host, picture(host, "Otto"));
+  await waitVisible(host, "49 tiles will change");
+  await checkDesk(host, "pictures-rest");
+  const tapTile = async (...tile) => {
+    const { x, y } = (await lookAt(host, ...tile, 16))(...tile);
+    await host.touchscreen.tap(x, y);
+  };
+  await tapTile(203, 64);
+  await waitVisible(host, "Nobody else painted that tile");
+  await tapTile(203, 61);
+  await waitVisible(host, "Also ban 2 people");
+  await lookAt(host, 203, 67, 16);
+  await host.locator("#board").press("Enter");
+  await waitVisible(host, "54 tiles will change");
+  await confirmStep(host);
+  await waitPlain({ ...all, height: 8 }, BLANK);
+});
+
+check("an imported drawing of five tiles in a day goes whole", async () => {
+  await openReport("Ada", 24, 20);
+  assert.doesNotMatch(await host.innerText(".desk-step"), /More pictures|not listed/);
+  await touch(host, picture(host, "Slowpoke"));
+  await confirmStep(host);
+  await waitPlain({ x: 20, y: 20, width: 5, height: 1 }, BLANK);
+});
+
+check("a spot with 300 scribblers has a short list, in every language on the smallest phone", async () => {
+  await openReport("Ada", 350, 50);
+  const shown = host.locator(".desk-party:visible");
+  assert.equal(await shown.count(), 6);
+  await waitVisible(host, /not listed \(2\d\d\)/);
+  await checkDesk(host, "pictures-many");
+  await press(host, "More pictures");
+  assert.equal(await shown.count(), 24);
+  await host.setViewportSize({ width: 320, height: 568 });
+  for (const language of ["de", "es", "fr", "pl"]) {
+    await host.keyboard.press("Escape");
+    await setLanguage(host, language);
+    await tab(host, "reports");
+    await touch(host, host.locator(".desk-report .main"));
+    await shown.first().getByRole("checkbox").press("Space");
+    await host.locator(".desk-switch").waitFor();
+    await checkLayout(host, language);
+    await shot(host, `desk-pictures-${language}`);
+  }
+});
