@@ -84,6 +84,11 @@ type Settings struct {
 	// PinnedGroup is the group whose templates everybody sees; "": none.
 	PinnedGroup GroupID `json:"pinned_group,omitempty"`
 
+	// Curtain hides the board and the ending on projectors. Players see them as before.
+	Curtain bool `json:"curtain,omitempty"`
+	// ProjectorNamesOff keeps the names of players and groups off projectors.
+	ProjectorNamesOff bool `json:"projector_names_off,omitempty"`
+
 	// SignIn is how people sign in: open, invite, accounts, jwt or proxy. The node sets it at startup. It is "" on older boards.
 	SignIn string `json:"sign_in,omitempty"`
 	// Private hides the board from everybody who is not signed in.

@@ -62,6 +62,8 @@ var SettingFields = []SettingField{
 	{Name: "captcha", Label: "captcha", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "rankings_off", Label: "rankings off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "polling", Label: "polling", Kind: SettingSwitch, KeepIfOmitted: true},
+	{Name: "curtain", Label: "curtain", Kind: SettingSwitch, Role: RoleModerator, KeepIfOmitted: true},
+	{Name: "projector_names_off", Label: "projector names off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "connections_per_address", Label: "connections per address", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},
 	{Name: "requests_per_second", Label: "requests per second", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},
 	{Name: "sign_ins_per_hour", Label: "sign-ins per hour", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},

@@ -33,6 +33,9 @@ type SettingsPatch struct {
 	GroupsOff   *bool    `json:"groups_off,omitempty"`
 	PinnedGroup *GroupID `json:"pinned_group,omitempty"`
 
+	Curtain           *bool `json:"curtain,omitempty"`
+	ProjectorNamesOff *bool `json:"projector_names_off,omitempty"`
+
 	Private        *bool  `json:"private,omitempty"`
 	KeepNames      *bool  `json:"keep_names,omitempty"`
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`

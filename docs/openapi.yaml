@@ -3688,6 +3688,8 @@ components:
     SettingLogoID: {type: string, description: The same for the logo.}
     SettingCaptcha: {type: boolean, description: "Newcomers must solve a captcha. A node without keys for it refuses to turn it on, with 409 refused."}
     SettingRankingsOff: {type: boolean, description: The host has turned rankings off.}
+    SettingCurtain: {type: boolean, description: Projectors hide the board and the ending.}
+    SettingProjectorNamesOff: {type: boolean, description: Projectors show no names of players or groups.}
     SettingPolling: {type: boolean, description: Pages poll the live feed instead of opening a websocket.}
     SettingGroupsOff: {type: boolean, description: Players can neither see nor change groups. The groups are kept.}
     SettingPinnedGroup: {type: string, description: "The ID of a group whose templates everybody sees. Empty or absent: none."}
@@ -3720,6 +3722,8 @@ components:
         links_id: {$ref: "#/components/schemas/SettingLinksID"}
         logo_id: {$ref: "#/components/schemas/SettingLogoID"}
         rankings_off: {$ref: "#/components/schemas/SettingRankingsOff"}
+        curtain: {$ref: "#/components/schemas/SettingCurtain"}
+        projector_names_off: {$ref: "#/components/schemas/SettingProjectorNamesOff"}
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
@@ -3752,6 +3756,8 @@ components:
         links_id: {$ref: "#/components/schemas/SettingLinksID"}
         logo_id: {$ref: "#/components/schemas/SettingLogoID"}
         rankings_off: {$ref: "#/components/schemas/SettingRankingsOff"}
+        curtain: {$ref: "#/components/schemas/SettingCurtain"}
+        projector_names_off: {$ref: "#/components/schemas/SettingProjectorNamesOff"}
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
@@ -3790,6 +3796,8 @@ components:
         links_id: {$ref: "#/components/schemas/SettingLinksID"}
         logo_id: {$ref: "#/components/schemas/SettingLogoID"}
         rankings_off: {$ref: "#/components/schemas/SettingRankingsOff"}
+        curtain: {$ref: "#/components/schemas/SettingCurtain"}
+        projector_names_off: {$ref: "#/components/schemas/SettingProjectorNamesOff"}
         polling: {$ref: "#/components/schemas/SettingPolling"}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
@@ -3878,6 +3886,7 @@ components:
         online: {$ref: "#/components/schemas/Count"}
         watchers: {$ref: "#/components/schemas/Watchers"}
         poll: {type: boolean, description: "Pages should poll: the setting polling is on, or the node has over 90 % of its sessions."}
+        report_open: {type: boolean, description: "A report waits for the moderators, so projectors take no close-ups."}
         server_time_ms: {type: integer, format: int64, description: Unix milliseconds.}
         message_bytes_max: {type: integer}
         messages_per_second: {type: integer}

@@ -210,6 +210,7 @@ func (b *heldBoard) waitingFeatures() map[string]func() string {
 		"undos of the staff's decisions about groups": ctl("groups restore " + string(b.removed)),
 
 		"private boards":                 ctl("settings set --private"),
+		"projector switches":             ctl("settings set --curtain"),
 		"captchas":                       ctl("settings set --captcha"),
 		"open areas":                     ctl("settings plan add --at +1h --open-area 0,0,50,50"),
 		"corrections of finished events": ctl("event hide 1"),

@@ -177,6 +177,7 @@ func (s *Server) assemblePlaying() {
 		Board:             deps.Board,
 		SignInOptions:     s.signin.Options,
 		Watchers:          s.live.Watchers,
+		ReportOpen:        deps.Names.Reports.AnyOpen,
 		Poll:              s.pagesPoll,
 		PublicURL:         s.urls.Public,
 		CacheControl:      s.page.CacheUnhashed,

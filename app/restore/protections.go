@@ -27,6 +27,8 @@ const (
 	ProtectedAreas
 	GroupsOff
 	RankingsOff
+	Curtain
+	ProjectorNamesOff
 	CancelledPlans
 	PlannedProtections
 )
@@ -57,6 +59,8 @@ var protections = [...]struct {
 	ProtectedAreas:     {name: "protected areas", setting: &settingRule{[]string{"protected"}, keepAreas}},
 	GroupsOff:          {name: "groups turned off", setting: higherIsStricter("groups_off")},
 	RankingsOff:        {name: "rankings turned off", setting: higherIsStricter("rankings_off")},
+	Curtain:            {name: "the curtain", setting: higherIsStricter("curtain")},
+	ProjectorNamesOff:  {name: "names kept off the projector", setting: higherIsStricter("projector_names_off")},
 	CancelledPlans:     {name: "cancelled plans to end a protection"},
 	PlannedProtections: {name: "plans to begin a protection"},
 }

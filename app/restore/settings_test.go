@@ -59,6 +59,9 @@ func TestTheStricterSettingWins(t *testing.T) {
 		ProtectedAreas: func(s *board.Settings) { s.Protected = []board.Rect{{Width: 2, Height: 2}} },
 		GroupsOff:      func(s *board.Settings) { s.GroupsOff = true },
 		RankingsOff:    func(s *board.Settings) { s.RankingsOff = true },
+
+		Curtain:           func(s *board.Settings) { s.Curtain = true },
+		ProjectorNamesOff: func(s *board.Settings) { s.ProjectorNamesOff = true },
 	}
 	ordinary := func(s *board.Settings) { s.CooldownMs, s.SignIn = 1, "open" }
 	for p := range Protection(len(protections)) {

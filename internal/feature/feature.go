@@ -52,6 +52,8 @@ var (
 	GuestLists = add(4, "guest lists")
 	// BlockedWords waits because an older node would accept names with these words.
 	BlockedWords = add(4, "blocked words")
+	// ProjectorSwitches waits because an older node's projector would show the board and the names.
+	ProjectorSwitches = add(4, "projector switches")
 )
 
 var all []Feature

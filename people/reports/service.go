@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/internal/event"
@@ -17,6 +19,8 @@ const (
 	queuedMax = event.PublicQueueMax / 8
 	// ClosedListedMax is how many closed reports Service.List returns. Older ones are only in the moderators' log.
 	ClosedListedMax = 200
+	// anyOpenKept is how long Service.AnyOpen reuses its answer. Every page asks, and a flood makes the check slow.
+	anyOpenKept = 200 * time.Millisecond
 )
 
 // Directory knows what users are called.
@@ -29,6 +33,12 @@ type Service struct {
 	journal   *event.Journal
 	state     *State // guarded by the journal's lock
 	directory Directory
+
+	anyOpen struct {
+		sync.Mutex
+		answer  bool
+		checked time.Time
+	}
 }
 
 // NewService returns a service. The caller applies the journal's events to the state.
@@ -146,6 +156,19 @@ func (s *Service) List() []board.Report {
 		list = append(list, report)
 	}
 	return list
+}
+
+// AnyOpen reports whether List has an open report. Its answer is up to anyOpenKept old.
+func (s *Service) AnyOpen() bool {
+	s.anyOpen.Lock()
+	defer s.anyOpen.Unlock()
+	if time.Since(s.anyOpen.checked) >= anyOpenKept {
+		s.journal.RLock()
+		defer s.journal.RUnlock()
+		s.anyOpen.answer = len(s.state.waiting()) > 0
+		s.anyOpen.checked = time.Now()
+	}
+	return s.anyOpen.answer
 }
 
 // HandledByStaff returns the reports that the staff has closed by hand, oldest first, once for each closing.

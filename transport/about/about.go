@@ -35,6 +35,7 @@ type Deps struct {
 	SignInOptions func() signin.Options
 	Watchers      func() int    // estimates how many pages poll the live feed
 	Poll          func() bool   // reports whether pages should poll instead of opening a websocket
+	ReportOpen    func() bool   // reports whether a report waits for the moderators
 	PublicURL     func() string // returns the address of the board's page
 	CacheControl  func() string // returns the Cache-Control of the public OpenAPI document
 
@@ -73,6 +74,9 @@ type ConfigResponse struct {
 	PingAfterMs    int64          `json:"ping_after_ms"`
 	DeadAfterMs    int64          `json:"dead_after_ms"`
 	Settings       board.Settings `json:"settings"`
+
+	// ReportOpen makes projectors show the whole board. It is all that the public learns about reports.
+	ReportOpen bool `json:"report_open,omitempty"`
 }
 
 // GetConfig answers GET /api/v1/config. Details about the caller are at /api/v1/me.
@@ -90,6 +94,7 @@ func (a *API) GetConfig(w http.ResponseWriter, _ *http.Request) error {
 		Online:         a.deps.Board.Online(),
 		Watchers:       a.deps.Watchers(),
 		Poll:           a.deps.Poll(),
+		ReportOpen:     a.deps.ReportOpen(),
 		ServerTimeMs:   time.Now().UnixMilli(),
 		MessageBytes:   wire.ClientMessageBytesMax,
 		MessagesPerSec: a.deps.MessagesPerSecond,

@@ -249,7 +249,7 @@ check("a moderator is not offered Open now, and loses the desk without waiting f
   const page = (suite.pages.Mo = await open(DESKTOP, "", stopPolling, new URL(link).hash));
   await page.addLocatorHandler(page.locator("#ending"), () => dismissEnding(page));
   await waitVisible(page, "The board is closed");
-  assert.equal(await page.locator(".desk-strip button").count(), 0);
+  assert.deepEqual(await page.locator(".desk-strip button").allInnerTexts(), ["Curtain"]);
   await adminApi("moderators", "POST", { name: "Mo", role: "" });
   await waitVisible(page, "You can no longer use the desk", "#desk-locked");
   await closePages("Mo");

@@ -85,6 +85,20 @@ func TestNextEvent(t *testing.T) {
 	runScript(t, owner, "next-event.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
 }
 
+// TestProjector fails if a projector shows what the staff has hidden, or takes a close-up during a report.
+func TestProjector(t *testing.T) {
+	t.Parallel()
+	owner, edge := startOwnerAndEdge(t)
+	runScript(t, owner, "projector.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
+}
+
+// TestDeskReasons fails if the report of a name or a bot leads to others than that player. The desk is on an edge.
+func TestDeskReasons(t *testing.T) {
+	t.Parallel()
+	owner, edge := startOwnerAndEdge(t)
+	runScript(t, owner, "desk-reasons.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
+}
+
 // TestDeskStamp fails if a host cannot put a logo on a closed board from a phone, or take it off again. The host works on an edge.
 func TestDeskStamp(t *testing.T) {
 	t.Parallel()

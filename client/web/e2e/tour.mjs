@@ -2,7 +2,10 @@
 // So it finds controls by their IDs, never by their texts.
 
 import { lookAt, tab, touch } from "./desk.mjs";
-import { adminApi, COOLDOWN_MS, ignoreFaults, open, placeAs, planClosing, settings, suite, tokenOf, tokens, until, waitIdle, waitReady } from "./harness.mjs";
+import {
+  adminApi, api, COOLDOWN_MS, ignoreFaults, open, placeAs, planClosing, sendAs, settings, suite, tokenOf, tokens, until,
+  waitIdle, waitReady,
+} from "./harness.mjs";
 import { assertFits, photo, pixelArt } from "./panels.mjs";
 import { resize, waitText, withDeepColours } from "./screens.mjs";
 import { chapter, DEVICE, IS_PHONE, stop } from "./tour-stop.mjs";
@@ -247,6 +250,26 @@ chapter("the host's desk", async () => {
   await resize(host, 320, 300); // as above a phone's keyboard: the board has no height, and drawing it must not throw
   await waitIdle(host);
   await host.goto("about:blank");
+});
+
+chapter("the curtain, and reports of a name and a bot", async () => {
+  const { link } = await adminApi("moderators", "POST", { name: "Mona", role: "moderator" });
+  const mona = await open(DEVICE, "", undefined, new URL(link).hash);
+  await touch(mona, mona.locator(".desk-curtain"));
+  await mona.waitForSelector('.desk-curtain[aria-pressed="true"]');
+  await stopAtProjector("projector-curtain", "#stream-curtain", "#stream-qr canvas");
+  const { token } = await api("/api/login/Rita", { method: "POST" });
+  for (const [reason, ready] of [["text", ".desk-name"], ["bot", ".desk-timing"]]) {
+    await placeAs(`Sam-${reason}`, FREE.x, FREE.y, RED);
+    await sendAs(token, "POST", "reports", { x: FREE.x, y: FREE.y, reason });
+    await tab(mona, "reports");
+    await touch(mona, mona.locator(".desk-report", { hasText: `Sam-${reason}` }).locator(".main"));
+    await mona.waitForSelector(ready);
+    await stop(mona, `desk-report-${reason}`, "#desk");
+    await mona.keyboard.press("Escape");
+  }
+  await settings({ curtain: false });
+  await mona.context().close();
 });
 
 chapter("the ending", async () => {

@@ -35,6 +35,7 @@ var actions = []action{
 	{"protect an area", 1, changing(otherProtectedArea)},
 	{"let newcomers wait", 1, changing(otherWait)},
 	{"limit sign-ins", 1, changing(otherLimit)},
+	{"switch the projector", 1, changing(otherProjector)},
 	{"plan", 4, (*game).planAhead},
 	{"plan an open area", 1, (*game).planOpenArea},
 	{"cancel a plan", 2, (*game).cancelSomePlan},

@@ -17,10 +17,15 @@ type defences struct {
 	waitMs    int64 // of newcomers
 	signIns   int   // the limit per hour, or 0 for the node's flag
 	protected tileSet
+
+	curtain, namesOff bool // of the projector
 }
 
 func defencesOf(s *board.Settings) defences {
-	return defences{s.Private, s.Captcha, s.Paused, s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...)}
+	return defences{
+		s.Private, s.Captcha, s.Paused, s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...),
+		s.Curtain, s.ProjectorNamesOff,
+	}
 }
 
 // tileSet says for each item of tiles whether it is in the set.
@@ -40,6 +45,8 @@ func (s settings) tightened(other settings) settings {
 	s.private = s.private || other.private
 	s.captcha = s.captcha || other.captcha
 	s.waitMs = max(s.waitMs, other.waitMs)
+	s.curtain = s.curtain || other.curtain
+	s.namesOff = s.namesOff || other.namesOff
 	if s.signIns == 0 || other.signIns < s.signIns { // nobody knows if a node's flag is lower, so other wins with a 0
 		s.signIns = other.signIns
 	}

@@ -39,6 +39,8 @@ var readers = []reader{
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
 	{"upgrade", (*game).readUpgrade},
+	{"timing", (*game).readTiming},
+	{"projector", (*game).readProjector},
 }
 
 // lines are facts in words. Their order does not matter.

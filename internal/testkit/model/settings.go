@@ -45,6 +45,10 @@ func (s settings) with(patches ...patch) settings {
 			s.title = *p.Title
 		case p.Frozen != nil:
 			s.closed, s.paused = *p.Frozen, p.Paused != nil
+		case p.Curtain != nil:
+			s.curtain = *p.Curtain
+		case p.ProjectorNamesOff != nil:
+			s.namesOff = *p.ProjectorNamesOff
 		case p.Protected != nil:
 			s.protected = tilesIn(*p.Protected...)
 		case p.Private != nil:
@@ -73,7 +77,7 @@ func describe(patches ...patch) string { return string(must(json.Marshal(merged(
 // waitsForUpgrade reports whether a held board must refuse a patch, now or as a plan.
 func waitsForUpgrade(p patch) bool {
 	s := settings{}.with(p)
-	return s.private || s.captcha || s.area != board.Rect{}
+	return s.private || s.captcha || s.curtain || s.namesOff || s.area != board.Rect{}
 }
 
 // addSettings adds a version to the model.

@@ -18,6 +18,11 @@ func (h *Settings) useFeatures(ctx context.Context, current, next *board.Setting
 			return err
 		}
 	}
+	if next.Curtain || next.ProjectorNamesOff || slices.ContainsFunc(next.Plan, limitsProjector) {
+		if err := h.Registry.Level.UseFeature(ctx, feature.ProjectorSwitches); err != nil {
+			return err
+		}
+	}
 	if next.Private || slices.ContainsFunc(next.Plan, makesPrivate) {
 		if err := h.Registry.Level.UseFeature(ctx, feature.PrivateBoards); err != nil {
 			return err
@@ -46,6 +51,11 @@ func (h *Settings) useCaptcha(ctx context.Context) error {
 
 func savesTurns(c board.PlannedChange) bool {
 	return c.Patch.SavedTurns != nil && *c.Patch.SavedTurns > 1
+}
+
+func limitsProjector(c board.PlannedChange) bool {
+	after := c.Patch.Apply(board.Settings{})
+	return after.Curtain || after.ProjectorNamesOff
 }
 
 func makesPrivate(c board.PlannedChange) bool {

@@ -275,6 +275,8 @@ class Page {
   }
 
   #onSettings(s: Settings): void {
+    // Only the node's settings open a projector's curtain. Those of a saved board may be out of date.
+    document.documentElement.toggleAttribute("data-curtain", s.curtain);
     this.#applySettings(s);
     this.#results.setSettings(s);
     this.#onUser();

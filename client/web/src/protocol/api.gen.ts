@@ -99,6 +99,8 @@ export type SettingLinksID = string;
 export type SettingLogoID = string;
 export type SettingCaptcha = boolean;
 export type SettingRankingsOff = boolean;
+export type SettingCurtain = boolean;
+export type SettingProjectorNamesOff = boolean;
 export type SettingPolling = boolean;
 export type SettingGroupsOff = boolean;
 export type SettingPinnedGroup = string;
@@ -123,6 +125,8 @@ export type Settings = {
     readonly links_id?: SettingLinksID;
     readonly logo_id?: SettingLogoID;
     readonly rankings_off?: SettingRankingsOff;
+    readonly curtain?: SettingCurtain;
+    readonly projector_names_off?: SettingProjectorNamesOff;
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
@@ -154,6 +158,8 @@ export type SettingsRecord = {
     readonly links_id?: SettingLinksID;
     readonly logo_id?: SettingLogoID;
     readonly rankings_off?: SettingRankingsOff;
+    readonly curtain?: SettingCurtain;
+    readonly projector_names_off?: SettingProjectorNamesOff;
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
@@ -194,6 +200,8 @@ export type SettingsPatch = {
     readonly links_id?: SettingLinksID;
     readonly logo_id?: SettingLogoID;
     readonly rankings_off?: SettingRankingsOff;
+    readonly curtain?: SettingCurtain;
+    readonly projector_names_off?: SettingProjectorNamesOff;
     readonly polling?: SettingPolling;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
@@ -293,6 +301,8 @@ export type Config = {
     readonly watchers?: Watchers;
     /** @description Pages should poll: the setting polling is on, or the node has over 90 % of its sessions. */
     readonly poll?: boolean;
+    /** @description A report waits for the moderators, so projectors take no close-ups. */
+    readonly report_open?: boolean;
     /** @description Unix milliseconds. */
     readonly server_time_ms: number;
     readonly message_bytes_max: number;

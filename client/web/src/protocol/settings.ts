@@ -37,6 +37,8 @@ export interface Settings {
   readonly logoId: string;
   readonly rankingsOff: boolean;
   readonly groupsOff: boolean;
+  readonly curtain: boolean; // projectors hide the board
+  readonly projectorNamesOff: boolean;
   readonly polling: boolean; // the operator asks pages to poll
   readonly loading: boolean; // an import or a restore fills the board: no placements yet
 }
@@ -85,6 +87,8 @@ export function parseSettings(json: unknown): Settings {
     logoId: text(s["logo_id"]),
     rankingsOff: s["rankings_off"] === true,
     groupsOff: s["groups_off"] === true,
+    curtain: s["curtain"] === true,
+    projectorNamesOff: s["projector_names_off"] === true,
     polling: s["polling"] === true,
     loading: s["state"] === "loading",
   };

@@ -50,6 +50,9 @@ type patchFlags struct {
 	NewcomerWait *time.Duration `env:"-" setting:"newcomer_wait_ms" help:"How long new players wait before their first tile, such as 2m."`
 	Captcha      *bool          `env:"-" setting:"captcha" help:"Make new players solve a captcha; --captcha=false ends it. The nodes need --captcha-site-key."`
 
+	Curtain           *bool `env:"-" setting:"curtain" help:"Hide the board on projectors; --curtain=false shows it again."`
+	ProjectorNamesOff *bool `env:"-" setting:"projector_names_off" help:"Keep the names of players and groups off projectors."`
+
 	RankingsOff *bool `env:"-" setting:"rankings_off" help:"Turn rankings off; --rankings-off=false turns them on again."`
 
 	ConnectionsPerAddress *int `env:"-" setting:"connections_per_address" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`

@@ -7,6 +7,7 @@ import { loadLogo } from "../about/attachments.ts";
 import { qrCode } from "../share/qr.ts";
 import { isLocal, projectorLink } from "../stream/invitation.ts";
 import type { Desk } from "./desk.ts";
+import { projectorNamesForm } from "./projector.ts";
 import { messageOf, retryOn } from "./server.ts";
 import { check, field, hint, select, stack, warning, type Child } from "./widgets.ts";
 
@@ -71,7 +72,7 @@ export function projectorView(desk: Desk, { code }: { readonly code: string }): 
   };
   const showsCode = h("input", { type: "checkbox", change: draw });
   draw();
-  return [hint(t("desk.projectorHint")), code && check(showsCode, t("desk.projectorCode")), view];
+  return [hint(t("desk.projectorHint")), code && check(showsCode, t("desk.projectorCode")), view, projectorNamesForm(desk)];
 }
 
 /** Shows the link for all guests, and follows the host's choice of a network. */

@@ -14,6 +14,7 @@ import { jobTitle, removalTitle, undoButton, undoRemovalButton } from "./rollbac
 import { periodText, scopeText } from "./scope.ts";
 import { plannedText } from "./timetable.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";
+import { curtainText, projectorNamesText } from "./projector.ts";
 import { rankingsText } from "./rankings.ts";
 import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, savedTurnsText, stack, timeText, type Child, type Part } from "./widgets.ts";
 
@@ -149,6 +150,10 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       return s[key] ? t("desk.did.pin") : t("desk.did.unpin");
     case "keep_names":
       return labelled(t("desk.names"), s[key] ? t("desk.namesKept") : t("desk.namesShared"));
+    case "curtain":
+      return curtainText(s[key]);
+    case "projector_names_off":
+      return projectorNamesText(s[key]);
     case "rankings_off":
       return labelled(t("menu.rankings"), rankingsText(s[key]));
     default:

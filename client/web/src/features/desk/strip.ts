@@ -1,7 +1,8 @@
-// The strip at the top of the desk: whether the board is open, what happens next, and Pause.
+// The strip at the top of the desk: whether the board is open, what happens next, Pause and Curtain.
 
 import { h, leftWords, Refused, t, userWords } from "../../app.js";
 import type { Desk } from "./desk.ts";
+import { curtainButton, curtainText } from "./projector.ts";
 import { closeNow, MINUTE_MS, nextChange, nextClosing, openNow, planAt } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import { hint, keyed, row, timeText, type Child, type Part } from "./widgets.ts";
@@ -12,13 +13,16 @@ export function strip(desk: Desk): Part {
   const lines = () => [stateText(desk), nextText(desk)] as const;
   const state = keyed(h("div", { class: "desk-state" }), lines, () => [h("strong", {}, lines()[0]), hint(lines()[1])]);
   const controls = keyed(row(), () => [stateOf(desk), desk.settings.plan], () => [firstButton(desk), ...moreButtons(desk)]);
-  const element = h("div", { class: "desk-strip" }, state.element, controls.element);
+  const curtain = keyed(h("div"), () => desk.settings.curtain === true, () => [curtainButton(desk)]);
+  const element = h("div", { class: "desk-strip" }, state.element, curtain.element, controls.element);
   const update = () => {
     element.dataset["board"] = desk.server.reachable && desk.server.summary.ready ? stateOf(desk) : "failing";
     // A pause may take effect late, or somebody else may pause or resume. Then the notice about it is wrong.
     const outdated = desk.settings.frozen ? [t("desk.pauseFailed"), t("desk.resumeDone"), t("desk.openDone")] : [t("desk.pauseDone"), t("desk.closeDone")];
+    if (!desk.settings.curtain) outdated.push(curtainText(true));
     if (outdated.some((text) => desk.notice.textContent.startsWith(text))) desk.notice.replaceChildren();
     state.update();
+    curtain.update();
     controls.update();
   };
   return { element, update };

@@ -18,6 +18,7 @@ const IGNORE_PRESSES_MS = 1000;
 
 export class Finale {
   readonly #page: PageParts;
+  readonly #stream: boolean;
   readonly #root: HTMLElement;
   readonly #preview = new Preview("ending", new URL(location.pathname, location.href).href);
   readonly #makers: Map<Kind, Maker>;
@@ -37,6 +38,7 @@ export class Finale {
   /** dismissed is called when the player closes the dialog. */
   constructor(page: PageParts, outcome: Outcome, pace: Pace, stream: boolean, dismissed: () => void) {
     this.#page = page;
+    this.#stream = stream;
     this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#cardText = text));
     this.#root = stream ? this.#openOnProjector() : this.#openDialog(dismissed);
     this.#root.append(confetti(page.session.settings!.palette));
@@ -47,8 +49,9 @@ export class Finale {
   update(outcome: Outcome, imagesAreOld: boolean): void {
     const settings = this.#page.session.settings!;
     const title = outcome.archived > 0 ? outcome.title : settings.title;
-    const winners = settings.rankingsOff ? [] : outcome.winners;
-    const groups = settings.rankingsOff || settings.groupsOff ? [] : (outcome.groups ?? []);
+    const nameless = settings.rankingsOff || (this.#stream && settings.projectorNamesOff);
+    const winners = nameless ? [] : outcome.winners;
+    const groups = nameless || settings.groupsOff ? [] : (outcome.groups ?? []);
     const shown = JSON.stringify([outcome.totals, winners, groups, title]);
     const old = imagesAreOld ? [...this.#makers.keys()] : shown === this.#shown ? [] : (["card"] as Kind[]); // other counts, another rank
     for (const kind of old) this.#made.delete(kind);

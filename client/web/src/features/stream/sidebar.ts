@@ -51,7 +51,8 @@ export class Sidebar {
     setText(this.#left, plannedMs === 0 ? "" : leftMs < DAY_MS ? clockText(leftMs) : leftWords(leftMs));
     this.#left.style.setProperty("--letters", String(this.#left.textContent.length));
     this.#countdown.hidden = this.#phase.textContent === "";
-    this.#leaders.hidden = this.#groups.childElementCount === 0 || s.rankingsOff || s.groupsOff || s.opensMs > 0;
+    const nameless = s.rankingsOff || s.groupsOff || s.projectorNamesOff || s.curtain;
+    this.#leaders.hidden = this.#groups.childElementCount === 0 || nameless || s.opensMs > 0;
     document.documentElement.toggleAttribute("data-inviting", s.opensMs > 0);
   }
 

@@ -56,7 +56,7 @@ export class ViewAddress {
 
   #read(address: string, flightMs: number): void {
     const view = viewOfLink(address);
-    if (view === null) return;
+    if (view === null || this.#stream) return; // a projector first asks whether a report is open
     this.#viewInAddress = true;
     this.#stage.camera.flyTo(view, performance.now(), flightMs);
     this.#stage.moved();
