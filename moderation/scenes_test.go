@@ -80,6 +80,17 @@ func TestScenesThatAreHeldOut(t *testing.T) {
 	}
 }
 
+// After a false report, the host must see the accused side's work apart from that of the reporter.
+func TestScenesWithAFalseReport(t *testing.T) {
+	for _, peaceful := range scenes.FalseReports() {
+		o := peaceful.Play(1)
+		accused := usersIn(parties.Split(spotOf(o))[0].Changes)
+		if len(accused) < 8 || slices.Contains(accused, o.Report.Reporter) {
+			t.Errorf("%s: the first picture is by %v, and the reporter is %s", peaceful.Name, accused, o.Report.Reporter)
+		}
+	}
+}
+
 // Whatever has been painted at a spot, the host finds each placement in one picture, and the reported one in the first.
 func TestEveryPlacementIsInOneParty(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

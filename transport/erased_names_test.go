@@ -160,6 +160,7 @@ func plantMarker(h *harness, user, ann, hal string) {
 var moreReads = []scenario{
 	{role: moderator, request: "GET /people"},
 	{role: moderator, request: "GET /groups"},
+	{role: moderator, request: "GET /parties?tile=1,2"},
 	{role: moderator, request: "GET /log?q=former"},
 	{role: moderator, request: "GET /tiles/30/30/history"},
 	{role: host, request: "GET /invites?claims=false"},

@@ -15,10 +15,17 @@ const (
 	comparisonsMax = 800_000
 	// rounds is how often each founder chooses a group.
 	rounds = 3
-	// aloneBonus is the logarithm of how much standing alone is preferred to joining one other stint.
-	// A further picture costs the host a tap, but a wrong member may be banned.
-	aloneBonus = 4
+	// aloneBonusMax limits aloneBonus.
+	aloneBonusMax = 4
+	// A stint of at most fewMarks says little by itself. In the first round, such stints meet only each other,
+	// and firstRoundBonus makes them join readily. Otherwise a crowd with one tile each would never form a group.
+	fewMarks        = 2
+	firstRoundBonus = -1
 )
+
+// aloneBonus returns the logarithm of how much a stint of some marks prefers standing alone to joining one other stint.
+// A further picture costs the host a tap, but a wrong member may be banned.
+func aloneBonus(marks int) float64 { return float64(min(marks, aloneBonusMax)) }
 
 // group is stints with similar traits.
 type group struct {
@@ -31,24 +38,38 @@ type group struct {
 func cluster(stints []*stint, t *traits, lead board.TileChange) [][]*mark {
 	founders, others := chooseFounders(stints, lead)
 	empty := t.newProfile()
-	var groups []*group
-	for range rounds {
-		for _, s := range founders {
-			s.moveTo(nil)
-			best := bestGroup(s, groups, empty)
-			if best == nil {
-				best = &group{profile: t.newProfile()}
-				groups = append(groups, best)
-			}
-			s.moveTo(best)
-		}
+	brief := slices.IndexFunc(founders, func(s *stint) bool { return len(s.marks) <= fewMarks })
+	if brief < 0 {
+		brief = len(founders)
+	}
+	groups := slices.Concat(
+		assign(founders[:brief], nil, empty, aloneBonus),
+		assign(founders[brief:], nil, empty, func(int) float64 { return firstRoundBonus }),
+	)
+	groups = mergeGroups(groups, founders, empty)
+	for range rounds - 1 {
+		groups = assign(founders, groups, empty, aloneBonus)
 		groups = mergeGroups(groups, founders, empty)
 	}
 	largest := groups[:min(len(groups), comparisonsMax/max(1, len(others)))]
 	for _, s := range others {
-		s.moveTo(bestGroup(s, largest, empty))
+		s.moveTo(bestGroup(s, largest, empty.fit(s.traits)+aloneBonus(len(s.marks))))
 	}
 	return marksByGroup(stints)
+}
+
+// assign lets each stint choose one of the groups, or found another. It returns all groups.
+func assign(stints []*stint, groups []*group, empty profile, bonus func(marks int) float64) []*group {
+	for _, s := range stints {
+		s.moveTo(nil)
+		best := bestGroup(s, groups, empty.fit(s.traits)+bonus(len(s.marks)))
+		if best == nil {
+			best = &group{profile: empty.traits.newProfile()}
+			groups = append(groups, best)
+		}
+		s.moveTo(best)
+	}
+	return groups
 }
 
 // chooseFounders returns the stints that are nearest to the lead, and a sample of the rest. Long ones come first.
@@ -93,9 +114,9 @@ func (s *stint) moveTo(to *group) {
 }
 
 // bestGroup returns the group to which a stint most likely belongs, or nil if it more likely stands alone.
-func bestGroup(s *stint, groups []*group, empty profile) *group {
+func bestGroup(s *stint, groups []*group, fitAlone float64) *group {
 	var best *group
-	bestFit := empty.fit(s.traits) + aloneBonus
+	bestFit := fitAlone
 	for _, g := range groups {
 		if !g.sharesColour(s.traits) {
 			continue
@@ -130,7 +151,7 @@ func mergeGroups(groups []*group, stints []*stint, empty profile) []*group {
 		for _, s := range members[small] {
 			list = append(list, s.traits...)
 		}
-		best, bestFit := small, empty.fit(list)+aloneBonus+logGamma(small.size)
+		best, bestFit := small, empty.fit(list)+aloneBonus(len(members[small][0].marks))+logGamma(small.size)
 		for _, g := range groups[:i] {
 			if fit := g.fit(list) + logGamma(g.size+small.size) - logGamma(g.size); fit > bestFit {
 				best, bestFit = g, fit

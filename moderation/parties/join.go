@@ -1,22 +1,19 @@
 package parties
 
-import (
-	"cmp"
-	"slices"
-
-	"github.com/placed-board/placed/board"
-)
+import "slices"
 
 const (
 	// joinedMax is how many drawings join compares with each other. Smaller ones stay as they are.
 	joinedMax = 500
 	// gapTilesMax is how far apart two parts of one drawing may be.
 	gapTilesMax = 4
-	// One drawing covers another if it has painted over more than one in strayOneIn tiles of the smaller one.
-	strayOneIn = 5
-	// The parts of one wave have wavePeopleMin people each, and begin within waveTurns.
+	// The parts of one wave begin within waveTurns. If their colours differ, they have wavePeopleMin people each.
 	wavePeopleMin = 3
 	waveTurns     = 2
+	// One person's part of a wave touches another part with seamShareMin of its marks.
+	seamShareMin = 0.25
+	// manyNamesMin is how many names areManyNames needs in each place.
+	manyNamesMin = 10
 	// Scribbles on one ground have scribbleMarksMin marks each, and begin within scribbleTurns.
 	scribbleMarksMin = 5
 	scribbleTurns    = 8
@@ -24,18 +21,10 @@ const (
 	samePeopleShareMin = 0.75
 )
 
-// drawing is the marks of a group, or of several that were joined.
-type drawing struct {
-	marks   []*mark // in time order
-	rect    board.Rect
-	people  map[board.UserID]int // counts each one's marks
-	covered map[*drawing]int     // counts the marks of other drawings that it has painted over
-	ground  *drawing             // the drawing that was first on most of its tiles, or nil
-}
-
 // join makes a drawing of each group, and then joins those that belong together although they look different.
 // marks has the marks of all groups, in time order.
-func join(groups [][]*mark, marks []*mark, turnMs int64) []*drawing {
+func join(groups [][]*mark, marks []*mark, spot Spot) []*drawing {
+	turnMs := spot.turnMs()
 	for _, group := range groups {
 		d := &drawing{}
 		for _, m := range group {
@@ -43,52 +32,14 @@ func join(groups [][]*mark, marks []*mark, turnMs int64) []*drawing {
 		}
 	}
 	joinIf(measure(marks), areBySamePeople)
+	joinIf(measure(marks), func(a, b *drawing) bool { return areOneTeam(a, b) || a.defends(b) || b.defends(a) })
 	joinIf(measure(marks), func(a, b *drawing) bool {
-		return areOnSameGround(a, b, turnMs) || areOneWave(a, b, turnMs)
+		return areOnSameGround(a, b, turnMs) || areOneWave(a, b, turnMs) || areManyNames(a, b, spot)
 	})
+	for _, d := range measure(marks) {
+		splitOffStrays(d)
+	}
 	return measure(marks)
-}
-
-// measure fills in the drawings to which the marks point, and returns them, the largest first.
-func measure(marks []*mark) []*drawing {
-	for _, m := range marks {
-		m.drawing.marks = nil
-	}
-	var drawings []*drawing
-	for _, m := range marks {
-		d := m.drawing
-		if d.marks == nil {
-			*d = drawing{rect: rectOf(m.Tile), people: map[board.UserID]int{}, covered: map[*drawing]int{}}
-			drawings = append(drawings, d)
-		}
-		d.marks = append(d.marks, m)
-		d.rect = d.rect.Union(rectOf(m.Tile))
-		d.people[m.User]++
-		if m.below != nil && m.below.drawing != d && m.below.Colour != m.Colour {
-			d.covered[m.below.drawing]++
-		}
-	}
-	for _, d := range drawings {
-		d.ground = groundOf(d)
-	}
-	slices.SortStableFunc(drawings, func(a, b *drawing) int { return cmp.Compare(len(b.marks), len(a.marks)) })
-	return drawings
-}
-
-// groundOf returns the other drawing whose first colours most of a drawing's marks have replaced, or nil.
-func groundOf(d *drawing) *drawing {
-	counts := map[*drawing]int{}
-	for _, m := range d.marks {
-		ground := m.bottom.drawing
-		if m.layer == layerFirst || ground == d {
-			continue
-		}
-		counts[ground]++
-		if 2*counts[ground] > len(d.marks) {
-			return ground
-		}
-	}
-	return nil
 }
 
 // joinIf points the marks of drawings that belong together to one of them. It also follows chains of drawings.
@@ -112,11 +63,6 @@ func joinIf(drawings []*drawing, belongTogether func(a, b *drawing) bool) {
 			}
 		}
 	}
-}
-
-// covers reports whether a drawing has painted over more than stray tiles of another.
-func (d *drawing) covers(other *drawing) bool {
-	return strayOneIn*d.covered[other] > min(len(d.marks), len(other.marks))
 }
 
 // areBySamePeople finds an outline and its filling, or the letters of a word.
@@ -149,21 +95,49 @@ func areOnSameGround(a, b *drawing, turnMs int64) bool {
 	return startsApartMs(a, b) <= scribbleTurns*turnMs && !isOver(a, b) && !isOver(b, a)
 }
 
-// areOneWave finds a crowd that has divided a drawing by colour, or an area of one colour by place.
+// areOneWave finds people who have begun together, and have divided a drawing by place or by colour.
 func areOneWave(a, b *drawing, turnMs int64) bool {
-	if min(len(a.people), len(b.people)) < wavePeopleMin || startsApartMs(a, b) > waveTurns*turnMs {
+	if startsApartMs(a, b) > waveTurns*turnMs || !meetInPeace(a, b) {
 		return false
 	}
-	if !grow(a.rect, 1).Overlaps(b.rect) || a.covers(b) || b.covers(a) {
-		return false
+	people := min(len(a.people), len(b.people))
+	if people == 1 { // two people may well choose one colour by chance
+		isColourful := slices.ContainsFunc(a.marks, func(m *mark) bool { return m.Colour != a.marks[0].Colour })
+		return isColourful && lookAlike(a, b) && max(touchingShare(a, b), touchingShare(b, a)) >= seamShareMin
 	}
-	differs := func(m *mark) bool { return m.Colour != a.marks[0].Colour }
-	isOneColour := !slices.ContainsFunc(a.marks, differs) && !slices.ContainsFunc(b.marks, differs)
-	return isOneColour || mostlyTouches(a, b) && mostlyTouches(b, a)
+	return lookAlike(a, b) || people >= wavePeopleMin && areInterwoven(a, b)
 }
 
-// mostlyTouches reports whether most marks of a drawing lie next to one of another drawing. It checks a sample.
-func mostlyTouches(d, other *drawing) bool {
+// areOneTeam finds people who fill the gaps between each other's tiles, at any time.
+func areOneTeam(a, b *drawing) bool {
+	return meetInPeace(a, b) && lookAlike(a, b) && areInterwoven(a, b)
+}
+
+func meetInPeace(a, b *drawing) bool {
+	return grow(a.rect, 1).Overlaps(b.rect) && !a.covers(b) && !b.covers(a)
+}
+
+// lookAlike reports whether two drawings are lines or areas in the same colours.
+func lookAlike(a, b *drawing) bool {
+	return a.colours == b.colours && 2*a.inLine > len(a.marks) && 2*b.inLine > len(b.marks)
+}
+
+func areInterwoven(a, b *drawing) bool { return touchingShare(a, b) > 0.5 && touchingShare(b, a) > 0.5 }
+
+// areManyNames finds somebody who takes a new name for every tile or two, and paints in several places.
+func areManyNames(a, b *drawing, spot Spot) bool {
+	network := spot.Networks[a.marks[0].User]
+	isFromElsewhere := func(m *mark) bool { return spot.Networks[m.User] != network }
+	hasManyNames := func(d *drawing) bool {
+		isBrief := len(d.marks) <= fewMarks*len(d.people)
+		return len(d.people) >= manyNamesMin && isBrief && !slices.ContainsFunc(d.marks, isFromElsewhere)
+	}
+	areAlike := a.colours == b.colours && startsApartMs(a, b) <= scribbleTurns*spot.turnMs()
+	return network != "" && areAlike && hasManyNames(a) && hasManyNames(b)
+}
+
+// touchingShare returns the share of a drawing's marks that lie next to another drawing. It checks a sample.
+func touchingShare(d, other *drawing) float64 {
 	const checkedMax = 16
 	checked, touching := sample(d.marks, checkedMax), 0
 	for _, m := range checked {
@@ -171,7 +145,7 @@ func mostlyTouches(d, other *drawing) bool {
 			touching++
 		}
 	}
-	return 2*touching > len(checked)
+	return float64(touching) / float64(len(checked))
 }
 
 func startsApartMs(a, b *drawing) int64 {

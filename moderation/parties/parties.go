@@ -53,7 +53,7 @@ func Split(spot Spot) []Party {
 		s.traits = traits.ofStint(s.marks, spot)
 	}
 	groups := cluster(stints, traits, spot.Lead)
-	drawings := join(groups, marks, spot.turnMs())
+	drawings := join(groups, marks, spot)
 	lead := marks[slices.Index(spot.Changes, spot.Lead)]
 	return partiesOf(atSpot(drawings, lead))
 }

@@ -14,6 +14,10 @@ const (
 	periodSamples = 3
 	// A tile is part of a line or an area if lineNeighbours adjacent tiles have had its colour.
 	lineNeighbours = 2
+	// leadOffset is where the lead lies in the grid of squares: a third of the way from an edge, at every size.
+	leadOffset = 0x5555
+	// A placement that leaves another person's colour as it is, over staleTurns later, is no part of that work.
+	staleTurns = 8
 )
 
 // The layers of a mark. A repair has the layer of the work that it repairs, and so defenders resemble the artists.
@@ -28,7 +32,9 @@ type mark struct {
 	below  *mark // the previous placement on the tile, or nil
 	origin *mark // the first placement of this colour on the tile, which may be this one
 	bottom *mark // the first placement on the tile, which may be this one
-	layer  int
+
+	layer    int
+	isInLine bool // see lineNeighbours
 
 	place, colour, manner, period trait
 
@@ -127,16 +133,20 @@ func (t *traits) describe(spot Spot) []*mark {
 		if m.below != nil {
 			m.bottom = m.below.bottom
 		}
-		if m.origin.below != nil || m.origin.Covers {
+		isStale := m.Colour == m.Before && m.User != m.origin.User && m.AtMs-m.origin.AtMs > staleTurns*spot.turnMs()
+		if m.origin.below != nil || m.origin.Covers || isStale {
 			m.layer = layerLater
 		}
 		marks[i], top[c.Tile] = m, m
 	}
 	for _, m := range marks {
-		square := func(side int) int { return m.Tile.X/side<<16 | m.Tile.Y/side }
+		x, y := m.Tile.X-spot.Lead.Tile.X+leadOffset, m.Tile.Y-spot.Lead.Tile.Y+leadOffset
+		square := func(side int) int { return x/side<<16 | y/side }
+		neighbours := min(neighboursInColour(m, origins), lineNeighbours)
+		m.isInLine = neighbours == lineNeighbours
 		m.place = t.observe(rootPlace, square(64), square(32), square(16), square(8), square(4))
 		m.colour = t.observe(rootColour, int(m.Colour))
-		m.manner = t.observe(rootManner, m.layer, min(neighboursInColour(m, origins), lineNeighbours))
+		m.manner = t.observe(rootManner, m.layer, neighbours)
 		m.period = t.observeTime(rootPeriod, m.periodMs(), spot)
 	}
 	return marks

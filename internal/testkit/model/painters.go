@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/placed-board/placed/board"
@@ -37,6 +38,24 @@ func (g *game) readPainters(got, want *lines) {
 				want.add("%s: %s has placed %d tiles, and %d show", label, p.name, len(placed), len(shown))
 			}
 		}
+	}
+}
+
+// readParties compares whom a tap on the desk's preview adds, for the tile that a player has painted last.
+func (g *game) readParties(got, want *lines) {
+	writes := byPlayers(g.writes)
+	if len(writes) == 0 {
+		return
+	}
+	const format = "a tap on %v adds %s"
+	tile := last(writes).tile
+	type answer struct{ Parties []struct{ Sample []string } }
+	url := fmt.Sprintf("%s/admin/v1/parties?tile=%d,%d", g.admin.URL, tile.X, tile.Y)
+	if found := decode[answer](must(g.call(g.admin.Token, http.MethodGet, url, nil))).Parties; len(found) > 0 {
+		got.add(format, tile, found[0].Sample[0])
+	}
+	if painter := g.shown(tile, forever).player; painter != nil {
+		want.add(format, tile, painter.name)
 	}
 }
 

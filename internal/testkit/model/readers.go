@@ -38,6 +38,7 @@ var readers = []reader{
 	{"atlases", (*game).readAtlases},
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
+	{"parties", (*game).readParties},
 	{"upgrade", (*game).readUpgrade},
 	{"timing", (*game).readTiming},
 	{"projector", (*game).readProjector},
