@@ -5,7 +5,7 @@ import {
   checkDesk, checkLayout, coloursOf, confirmStep, entry, lookAt, openWithRole, picture, pollFor, press, tab, tilesOf,
   touch, waitVisible,
 } from "./desk.mjs";
-import { adminApi, check, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
+import { adminApi, api, check, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
 import { setLanguage } from "./panels.mjs";
 
 const [BLANK, BLACK, PINK, RED, BLUE] = [0, 3, 4, 5, 13];
@@ -16,6 +16,9 @@ const waitPlain = (rect, colour) => until(async () => (await coloursOf(rect)).ev
 
 /** Lets some people take turns at painting tiles. */
 async function paint(people, tiles, colour) {
+  for (const name of people) {
+    if (!tokens.has(name)) tokens.set(name, (await api(`/api/login/${name}`, { method: "POST" })).token);
+  }
   for (const [i, tile] of tiles.entries()) await placeAs(people[i % people.length], ...tile, colour);
 }
 

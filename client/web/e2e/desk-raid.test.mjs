@@ -85,6 +85,14 @@ check("a troll with 200 names is gone in at most 6 taps", async () => {
     await join(name, TROLL_ADDRESS);
     await placeAs(name, ...(i < 160 ? tileOf(i * 2) : [50 + (i % 10), 14 + Math.floor(i / 10)]), 5); // 40 of them far away
   });
+  await touch(host, host.locator("#desk-open"));
+  await press(host, "Whole board");
+  await pollFor(host, entry(host, "201 names"));
+  await press(host, "Remove…", entry(host, "201 names from one network, all new in the last"));
+  for (const text of ["Ban 200 names for 12 hr", "left out: Mo.", "only their provider"]) await waitVisible(host, text);
+  await press(host, "Cancel");
+  await touch(host, host.locator(".desk-area .close"));
+  await press(host, "Hide the desk");
   await report(guests[1], 2, 0);
   await until(async () => !clean.equals(await boardPicture()));
 
@@ -163,9 +171,7 @@ check("the smallest phone searches and pages the lists, and one undo reverses th
 
   await tab(host, "area");
   await press(host, "Whole board");
-  await press(host, "Remove…", entry(host, "201 names from one network, all new in the last"));
-  for (const text of ["Ban 200 names for 12 hr", "left out: Mo.", "only their provider"]) await waitVisible(host, text);
-  await press(host, "Cancel");
+  await entry(host, "201 names from one network, all new in the last").waitFor();
   await host.getByLabel("Find a name").fill("Troll");
   await press(host, "Tick all matches (200)");
   await press(host, "Roll back (200)…");

@@ -45,7 +45,11 @@ export async function countTaps(page, steps) {
   assert.ok(await page.isHidden("#desk"));
   await page.evaluate(() => {
     window.taps_ = 0;
-    window.count_ ??= (e) => (window.taps_ += e.detail > 1 && e.target.matches(".desk-button") ? 0 : 1); // see touch
+    window.count_ ??= ({ detail, target }) => {
+      const isIgnored = detail > 1 && target.matches(".desk-button"); // see touch
+      const isPassedOn = target.closest("label") && target !== target.closest("label").control; // as a second click
+      if (!isIgnored && !isPassedOn) window.taps_++;
+    };
     addEventListener("click", window.count_, true);
   });
   await steps();

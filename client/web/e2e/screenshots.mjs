@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { connectBrowser } from "./chromium.mjs";
-import { adminApi, placeAs, sendAs, tokens, WAIT } from "./server.mjs";
+import { adminApi, api, placeAs, sendAs, WAIT } from "./server.mjs";
 
 const { PLACED_URL, PLACED_ARTIFACTS } = process.env;
 const DESKTOP = { viewport: { width: 1120, height: 760 } };
@@ -57,7 +57,8 @@ test("the desk, with the pictures of a report", async () => {
   for (const [y, row] of word.entries()) {
     for (const { index: x } of row.matchAll(/#/g)) await placeAs(`troll ${x}-${y}`, 150 + x, 100 + y, 15);
   }
-  await sendAs(tokens.get("ada"), "POST", "reports", { x: 154, y: 102, reason: "picture" });
+  const { token } = await api("/api/login/Rita", { method: "POST" });
+  await sendAs(token, "POST", "reports", { x: 154, y: 102, reason: "picture" });
   const { link } = await adminApi("moderators", "POST", { name: "Hal", role: "host" });
   const page = await open(DESKTOP, `/${new URL(link).hash}`);
   await page.locator("#desk-welcome").waitFor(WAIT);

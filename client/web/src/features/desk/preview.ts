@@ -123,7 +123,7 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const submit = desk.openStep({
     title: asQuestion(title),
     body: [pinned ? "" : sizeWarning, ...above, result, stack(...controls)],
-    pinned: pinned ? [sizeWarning, row(pictureSwitch.element, pinned)] : [],
+    pinned: pinned ? [sizeWarning, row(pinned, pictureSwitch.element)] : [],
     marks,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),
