@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"encoding/json"
+	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -10,13 +12,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/moderation"
 )
 
 // testDemo is placed demo in this process. Its addresses and its folder are those that it has printed.
@@ -62,20 +64,34 @@ func (d *testDemo) awaitOutput(text string) {
 	eventually(d.t, "the demo to print "+text, func() bool { return strings.Contains(d.stdout.String(), text) })
 }
 
-// removeTroll does what the desk offers: it removes the only group of painters from one network.
-// It returns their names.
-func (d *testDemo) removeTroll() (names []board.UserID) {
+// firstPicture returns the party of a reported tile.
+func (d *testDemo) firstPicture(report string) moderation.Party {
 	d.t.Helper()
-	ctx, query := d.t.Context(), board.PaintersQuery{Rect: demoBoard}
-	eventually(d.t, "the troll's names to be the only group of painters", func() bool {
-		all, err := d.operator.FindPainters(ctx, board.PaintersQuery{Rect: demoBoard})
-		if err != nil || len(all.Groups) != 1 {
-			return false
-		}
-		query.Network = all.Groups[0].Network
-		return all.Groups[0].Names == demo.TrollNames
+	url := d.admin + "/admin/v1/parties?report=" + report
+	request, _ := http.NewRequestWithContext(d.t.Context(), http.MethodGet, url, nil)
+	request.Header.Set("Authorization", "Bearer "+d.operator.Token)
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	var found moderation.Parties
+	if err := json.NewDecoder(response.Body).Decode(&found); err != nil || len(found.Parties) == 0 {
+		d.t.Fatalf("got no picture: %s, %v", response.Status, err)
+	}
+	return found.Parties[0]
+}
+
+// removeTroll does what the README says: it bans the people of a report's first picture. It returns their names.
+func (d *testDemo) removeTroll(report string) (names []board.UserID) {
+	d.t.Helper()
+	ctx := d.t.Context()
+	var scribble moderation.Party
+	eventually(d.t, "the first picture to have the troll's names", func() bool {
+		scribble = d.firstPicture(report)
+		return scribble.Names == demo.TrollNames && scribble.Network != ""
 	})
-	members, err := d.operator.FindPainters(ctx, query)
+	members, err := d.operator.FindPainters(ctx, board.PaintersQuery{Rect: demoBoard, Network: scribble.Network})
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -83,8 +99,8 @@ func (d *testDemo) removeTroll() (names []board.UserID) {
 		names = append(names, p.User)
 	}
 	_, err = d.operator.Remove(ctx, client.RemovalRequest{
-		Users: names, SinceMs: time.Now().Add(-time.Hour).UnixMilli(),
-		BanUntilMs: board.BannedForever, CloseNetwork: query.Network,
+		Users: scribble.Users, SinceMs: scribble.SinceMs,
+		BanUntilMs: board.BannedForever, CloseNetwork: scribble.Network,
 	})
 	if err != nil {
 		d.t.Fatal(err)
@@ -137,7 +153,7 @@ func TestDemo(t *testing.T) {
 	if err != nil || len(reports) != 1 {
 		t.Fatalf("got the reports %+v, %v, want one", reports, err)
 	}
-	removed := d.removeTroll()
+	removed := d.removeTroll(reports[0].ID)
 	if !slices.Contains(removed, reports[0].User) {
 		t.Errorf("the report is about %s, who is not among %v", reports[0].User, removed)
 	}

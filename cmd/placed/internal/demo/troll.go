@@ -22,7 +22,7 @@ const (
 )
 
 // removalSteps says how a host removes the troll.
-const removalSteps = "Desk > Reports > Remove"
+const removalSteps = "Desk > Reports > Remove, then the scribble and \"Also ban\""
 
 // reportedTile belongs to the scribble and to no design. So no honest player paints it, and the report names the troll.
 var reportedTile = board.Point{X: 62, Y: 29}
@@ -73,7 +73,7 @@ func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
 
 // report lets a player report the scribble once a third of it is on the board. It returns false if ctx ends first.
 func report(ctx context.Context, reporter *player, d *drawing) bool {
-	const text = "Somebody with many names is scribbling on our cat. You can remove them all at once: " + removalSteps
+	const text = "Somebody with many names is scribbling on our cat. Choose " + removalSteps
 	for worker.Sleep(ctx, lookEvery) {
 		missing := reporter.wrongTiles(d)
 		unpainted := slices.ContainsFunc(missing, func(t tile) bool { return t.at == reportedTile })
