@@ -59,9 +59,12 @@ func (s *Service) PartiesOfReport(ctx context.Context, report string) (Parties, 
 }
 
 // PaintersOfTile returns the latest painters of a tile, newest first. Each is a party of one, whose picture is that
-// person's part of the drawing. It leaves out the placements below a stamp.
+// person's part of the drawing. It leaves out the placements below a stamp. A tile outside the board has no painters.
 func (s *Service) PaintersOfTile(ctx context.Context, tile board.Point) (Parties, error) {
 	found := Parties{Parties: []Party{}}
+	if settings := s.cfg.Settings(); !settings.Bounds().Contains(tile) {
+		return found, nil
+	}
 	onTile, err := s.changesAboveStamps(ctx, tile)
 	if err != nil || len(onTile) == 0 {
 		return found, err

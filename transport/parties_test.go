@@ -29,6 +29,9 @@ func TestAReportShowsEachPartysOwnTiles(t *testing.T) {
 	for _, query := range []string{"", "tile=1", "tile=-1,2", "tile=1,2,3"} {
 		wantStatus(t, query, p.admin("GET", "/admin/v1/parties?"+query, ""), 400)
 	}
+	if painters := p.pictures("tile=9999,9999"); len(painters) != 0 {
+		t.Errorf("a tile outside the board has the painters %+v", painters)
+	}
 
 	// A tap on a stamp must not accuse the guest below it.
 	if painters := p.pictures("tile=2,2"); len(painters) != 1 || painters[0].Sample[0] != "Guest2" {

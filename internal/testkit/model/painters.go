@@ -54,7 +54,7 @@ func (g *game) readParties(got, want *lines) {
 	if found := decode[answer](must(g.call(g.admin.Token, http.MethodGet, url, nil))).Parties; len(found) > 0 {
 		got.add(format, tile, found[0].Sample[0])
 	}
-	if painter := g.shown(tile, forever).player; painter != nil {
+	if painter := g.shown(tile, forever).player; painter != nil && slices.Contains(g.visibleTiles(), tile) {
 		want.add(format, tile, painter.name)
 	}
 }
