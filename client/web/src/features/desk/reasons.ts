@@ -33,11 +33,12 @@ export function painterButton(desk: Desk, r: Report, openDrawing: () => unknown)
 async function openReportedName(desk: Desk, r: Report, drawing: HTMLElement): Promise<void> {
   const name = await wholeName(desk, r);
   const rename = () => confirmRename(desk, name, "", () => settle(desk, r.id, "text"));
+  const ban = () => confirmBan(desk, [r.user]);
   desk.openStep({
     title: t("desk.reason.nameTitle"),
     body: [
       h("p", { class: "desk-name", dir: "auto" }, name),
-      row(desk.button(`${t("desk.rename")}…`, rename), desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [r.user]))),
+      row(desk.button(`${t("desk.rename")}…`, rename), desk.button(`${t("desk.ban")}…`, ban)),
       hint(t("desk.reason.nameEffect")),
       h("p", {}, t("desk.reason.painted")),
       drawing,
