@@ -1,4 +1,5 @@
 // Package names normalizes the user names that people enter, and finds names that look alike. Begin with Choose.
+// Blocklist finds the words that a host has blocked.
 //
 // Only new names come through here. Stored names are never normalized, because many of them are also the IDs of their users.
 package names
@@ -37,6 +38,11 @@ var idEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
 // IsGenerated reports whether an ID was generated, rather than taken from a name.
 func IsGenerated(user board.UserID) bool { return strings.HasPrefix(string(user), AnonymousPrefix) }
+
+// IsAssigned reports whether placed has given a name, to an anonymous or an erased user.
+func IsAssigned(name board.Name) bool {
+	return IsGenerated(name.Short()) || strings.HasPrefix(string(name), ErasedPrefix)
+}
 
 // ErrReserved means that a name looks like one that placed assigns itself.
 var ErrReserved = errors.New("only placed itself gives names like that")
