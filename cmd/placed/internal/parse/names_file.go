@@ -121,6 +121,7 @@ var (
 	nameHeadings = []string{
 		"name", "names", "full name", "guest name", "display name", "player name", "user name", "username", "nickname", "guests", "players",
 		"participants", "attendees", "namen", "gäste", "teilnehmer", "nombre", "nombres", "nom", "noms", "invités", "imię i nazwisko",
+		"student name", "pupil name",
 	}
 	firstHeadings = []string{"first name", "firstname", "given name", "forename", "vorname", "nombre", "prénom", "prenom", "imię", "imie"}
 	lastHeadings  = []string{"last name", "lastname", "surname", "family name", "nachname", "familienname", "apellidos", "apellido", "nom", "nazwisko"}
