@@ -31,6 +31,8 @@ const (
 	AttachmentRules Attachment = "rules" // plain text with line breaks
 	AttachmentLinks Attachment = "links" // a JSON list of Link
 	AttachmentLogo  Attachment = "logo"  // a PNG
+	// AttachmentBlockedWords is plain text with one word on each line. Players cannot read it.
+	AttachmentBlockedWords Attachment = "blocked_words"
 )
 
 // Header returns the bytes that precede a stored attachment of this kind.
@@ -45,7 +47,7 @@ func (a Attachment) BytesMax() int64 {
 }
 
 // Attachments lists all kinds. Callers must not change it.
-var Attachments = []Attachment{AttachmentRules, AttachmentLinks, AttachmentLogo}
+var Attachments = []Attachment{AttachmentRules, AttachmentLinks, AttachmentLogo, AttachmentBlockedWords}
 
 // AttachmentID returns the ID of an attachment, or "" if the settings have none of this kind.
 func (s *Settings) AttachmentID(kind Attachment) string {
@@ -56,6 +58,8 @@ func (s *Settings) AttachmentID(kind Attachment) string {
 		return s.LinksID
 	case AttachmentLogo:
 		return s.LogoID
+	case AttachmentBlockedWords:
+		return s.BlockedWordsID
 	}
 	return ""
 }

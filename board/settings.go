@@ -99,6 +99,10 @@ type Settings struct {
 	NewcomerWaitMs int64 `json:"newcomer_wait_ms,omitempty"`
 	// Captcha makes newcomers solve a captcha before they get an identity. Invited guests need none.
 	Captcha bool `json:"captcha,omitempty"`
+	// InvitesOnly refuses newcomers without an invite, if SignIn is "open" or "accounts". Those who have joined stay.
+	InvitesOnly bool `json:"invites_only,omitempty"`
+	// BlockedWordsID is the attachment with the words that players may not use in names; "": none.
+	BlockedWordsID string `json:"blocked_words_id,omitempty"`
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests

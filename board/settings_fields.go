@@ -52,12 +52,17 @@ var SettingFields = []SettingField{
 	{Name: "rules_id", Role: RoleHost, KeepIfOmitted: true},
 	{Name: "links_id", Role: RoleHost, KeepIfOmitted: true},
 	{Name: "logo_id", Role: RoleHost, KeepIfOmitted: true},
+	{Name: "blocked_words_id", Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "pinned_group", Role: RoleHost, KeepIfOmitted: true},
 
 	{Name: "groups_off", Label: "groups off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "saved_turns", Label: "saved turns", Kind: SettingCount, Max: SavedTurnsMax, Zero: "1", Role: RoleHost, KeepIfOmitted: true},
 	{Name: "private", Label: "private", Kind: SettingSwitch, Private: true, KeepIfOmitted: true},
 	{Name: "keep_names", Label: "keep names", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
+	{
+		Name: "invites_only", Label: "invites only", Kind: SettingSwitch,
+		Role: RoleHost, Private: true, KeepIfOmitted: true,
+	},
 	{Name: "newcomer_wait_ms", Label: "newcomers wait", Kind: SettingMilliseconds, Max: CooldownMsMax, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "captcha", Label: "captcha", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{Name: "rankings_off", Label: "rankings off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},

@@ -41,6 +41,9 @@ type SettingsPatch struct {
 	NewcomerWaitMs *int64 `json:"newcomer_wait_ms,omitempty"`
 	Captcha        *bool  `json:"captcha,omitempty"`
 
+	InvitesOnly    *bool   `json:"invites_only,omitempty"`
+	BlockedWordsID *string `json:"blocked_words_id,omitempty"`
+
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress *int `json:"connections_per_address,omitempty"`
 	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`

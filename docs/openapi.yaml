@@ -742,7 +742,7 @@ paths:
       operationId: postLogout
       summary: Sign out
       responses:
-        "204": {description: The session cookies are deleted.}
+        "204": {description: "The session cookies are deleted. A banned user gets another cookie, with which newcomers get 403 browser_banned during the ban."}
         default: {$ref: "#/components/responses/Problem"}
   /api/place/board-bitmap:
     get:
@@ -1376,11 +1376,12 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostAttachment
-      summary: Store rules, links or a logo
+      summary: Store rules, links, a logo or blocked words
       description: >-
         The body is the file, of at most 10 MiB, or 32 MiB for a logo. Rules are plain text of at most 4000 characters. Links are a JSON list of 1 to 5 EventLink.
         A logo is PNG, JPEG, GIF or WebP of at most 64 megapixels, and is stored as a PNG of at most 512x256 pixels. An invalid file gets 422.
         Players see nothing until a change of the settings names the ID as rules_id, links_id or logo_id.
+        Blocked words are plain text with at most 20,000 words, for blocked_words_id. Players never see them.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/AttachmentKind"}]
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}}}
@@ -1411,6 +1412,38 @@ paths:
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}}}
       responses:
         "200": {$ref: "#/components/responses/ParsedPalette"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/invites/parse:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminParseGuestList
+      summary: Read the names in a pasted list or table
+      description: Nothing changes. A list that is unclear, or has more than 250 names, gets 400.
+      security: [{admin: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ListText"}}}}
+      responses:
+        "200": {$ref: "#/components/responses/ListedGuests"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/blocked-words:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetBlockedWords
+      summary: The words that players may not use in names
+      security: [{admin: []}]
+      responses:
+        "200": {$ref: "#/components/responses/BlockedWords"}
+        default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/blocked-words/names:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminGetBlockedNames
+      summary: The existing names that have a blocked word
+      security: [{admin: []}]
+      responses:
+        "200": {$ref: "#/components/responses/BlockedNames"}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/people:
     servers: [{url: "http://localhost:8081"}]
@@ -2605,9 +2638,9 @@ paths:
     post:
       tags: [desk]
       operationId: deskPostAttachment
-      summary: Store rules, links or a logo (host)
+      summary: Store rules, links, a logo or blocked words (host)
       description: >-
-        The body is the file, of at most 10 MiB, or 32 MiB for a logo. Rules are plain text of at most 4000 characters. Links are a JSON list of 1 to 5 EventLink. A logo is PNG, JPEG, GIF or WebP of at most 64 megapixels, and is stored as a PNG of at most 512x256 pixels. An invalid file gets 422. Players see nothing until a change of the settings names the ID as rules_id, links_id or logo_id.
+        The body is the file, of at most 10 MiB, or 32 MiB for a logo. Rules are plain text of at most 4000 characters. Links are a JSON list of 1 to 5 EventLink. A logo is PNG, JPEG, GIF or WebP of at most 64 megapixels, and is stored as a PNG of at most 512x256 pixels. An invalid file gets 422. Players see nothing until a change of the settings names the ID as rules_id, links_id or logo_id. Blocked words are plain text with at most 20,000 words, for blocked_words_id. Players never see them.
       security: [{cookie: []}, {token: []}]
       parameters: [{$ref: "#/components/parameters/AttachmentKind"}]
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}}}
@@ -2624,6 +2657,35 @@ paths:
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}}}
       responses:
         "200": {$ref: "#/components/responses/ParsedPalette"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites/parse:
+    post:
+      tags: [desk]
+      operationId: deskParseGuestList
+      summary: Read the names in a pasted list or table (host)
+      description: Nothing changes. A list that is unclear, or has more than 250 names, gets 400.
+      security: [{cookie: []}, {token: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ListText"}}}}
+      responses:
+        "200": {$ref: "#/components/responses/ListedGuests"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/blocked-words:
+    get:
+      tags: [desk]
+      operationId: deskGetBlockedWords
+      summary: The words that players may not use in names (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/BlockedWords"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/blocked-words/names:
+    get:
+      tags: [desk]
+      operationId: deskGetBlockedNames
+      summary: The existing names that have a blocked word (host)
+      security: [{cookie: []}, {token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/BlockedNames"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/people:
     get:
@@ -3416,7 +3478,7 @@ components:
     admin: {type: http, scheme: bearer, description: The admin token.}
     metrics: {type: http, scheme: bearer, description: "The metrics token, valid only for /metrics."}
   parameters:
-    AttachmentKind: {name: kind, in: path, required: true, schema: {type: string, enum: [rules, links, logo]}}
+    AttachmentKind: {name: kind, in: path, required: true, schema: {type: string, enum: [rules, links, logo, blocked_words]}}
     Claims: {name: claims, in: query, description: "false leaves out the names that players have claimed.", schema: {type: boolean}}
     Group: {name: group, in: path, required: true, schema: {$ref: "#/components/schemas/GroupID"}}
     Captcha:
@@ -3463,6 +3525,18 @@ components:
       description: The attachment is stored.
       content:
         application/json: {schema: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}}}}
+    ListedGuests:
+      description: The guests, in the order of the list.
+      content:
+        application/json: {schema: {type: array, items: {$ref: "#/components/schemas/ListedGuest"}}}
+    BlockedWords:
+      description: The words, one on each line.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/ListText"}}
+    BlockedNames:
+      description: At most 200 names. Groups and templates come first.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/BlockedNames"}}
     ParsedPalette:
       description: The colours, in the order of the file.
       content:
@@ -3686,6 +3760,8 @@ components:
     SettingRulesID: {type: string, description: "The ID of the rules, an attachment. It changes with them. Empty or absent: none."}
     SettingLinksID: {type: string, description: The same for the links.}
     SettingLogoID: {type: string, description: The same for the logo.}
+    SettingBlockedWordsID: {type: string, description: "The attachment with the words that players may not use in names. Such a name gets 422 name_blocked."}
+    SettingInvitesOnly: {type: boolean, description: "New players need an invite, also with auth open or accounts. Others get 403 auth."}
     SettingCaptcha: {type: boolean, description: "Newcomers must solve a captcha. A node without keys for it refuses to turn it on, with 409 refused."}
     SettingRankingsOff: {type: boolean, description: The host has turned rankings off.}
     SettingCurtain: {type: boolean, description: Projectors hide the board and the ending.}
@@ -3772,6 +3848,8 @@ components:
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         captcha: {$ref: "#/components/schemas/SettingCaptcha"}
+        invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
+        blocked_words_id: {$ref: "#/components/schemas/SettingBlockedWordsID"}
         by: {type: string}
         why: {$ref: "#/components/schemas/Why"}
         at_ms: {type: integer, format: int64, description: Unix milliseconds.}
@@ -3809,6 +3887,8 @@ components:
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         captcha: {$ref: "#/components/schemas/SettingCaptcha"}
+        invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
+        blocked_words_id: {$ref: "#/components/schemas/SettingBlockedWordsID"}
     AddressLimit:
       type: integer
       minimum: 0
@@ -3855,8 +3935,41 @@ components:
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
         captcha: {$ref: "#/components/schemas/CaptchaWidget"}
+        invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
+    ListText:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text: {type: string}
+    ListedGuest:
+      type: object
+      required: [listed, name, invited]
+      additionalProperties: false
+      properties:
+        listed: {type: string, description: The name in the list.}
+        name: {type: string, description: The name for the invite. It has a number if somebody else has the listed name.}
+        invited: {type: boolean, description: The name has a valid invite already.}
+    BlockedNames:
+      type: object
+      required: [names, more]
+      additionalProperties: false
+      properties:
+        names: {type: array, items: {$ref: "#/components/schemas/BlockedName"}}
+        more: {type: boolean, description: Further names have a blocked word.}
+    BlockedName:
+      type: object
+      required: [kind, name, word]
+      additionalProperties: false
+      properties:
+        kind: {type: string, enum: [player, group, template]}
+        name: {type: string}
+        word: {type: string, description: The blocked word that the name has.}
+        group: {type: string, description: "The ID of the group, or of the template's group."}
+        group_name: {type: string}
+        template: {type: string, description: The ID of the template.}
     CaptchaWidget:
       type: object
       description: The Turnstile widget that new players must solve. It is missing while the captcha is off.
@@ -3879,6 +3992,7 @@ components:
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
         captcha: {$ref: "#/components/schemas/CaptchaWidget"}
+        invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
         whole: {type: boolean, description: The board is small enough to be sent whole.}
@@ -4848,6 +4962,7 @@ components:
         - banned
         - board_large
         - bounds
+        - browser_banned
         - busy
         - captcha
         - captcha_unavailable
@@ -4870,6 +4985,7 @@ components:
         - loading
         - media_type
         - method
+        - name_blocked
         - name_taken
         - network
         - not_found

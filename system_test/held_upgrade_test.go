@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testcaptcha"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
@@ -64,7 +65,6 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 	features := b.waitingFeatures()
 	// The last one needs a board with another sign-in mode. TestSignOutsWaitForOlderNodes tries it.
 	waiting := append(slices.Collect(maps.Keys(features)), "sign-outs of jwt and proxy users")
-	waiting = append(waiting, "guest lists", "blocked words")
 	b.awaitWaiting(waiting) // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {
@@ -200,6 +200,7 @@ func (b *heldBoard) waitingFeatures() map[string]func() string {
 			return ""
 		}
 	}
+	words := testfile.Temp(b.t, "words.txt", "rat")
 	return map[string]func() string{
 		"listed groups": func() string {
 			if _, err := b.ann.SetGroupListed(b.t.Context(), b.owls, true); err != nil {
@@ -211,6 +212,8 @@ func (b *heldBoard) waitingFeatures() map[string]func() string {
 
 		"private boards":                 ctl("settings set --private"),
 		"projector switches":             ctl("settings set --curtain"),
+		"guest lists":                    ctl("settings set --invites-only"),
+		"blocked words":                  ctl("settings set --blocked-words " + words),
 		"captchas":                       ctl("settings set --captcha"),
 		"open areas":                     ctl("settings plan add --at +1h --open-area 0,0,50,50"),
 		"corrections of finished events": ctl("event hide 1"),

@@ -5,8 +5,10 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/jwt"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/internal/certificate"
 	"github.com/placed-board/placed/transport/internal/pageurl"
 	"github.com/placed-board/placed/transport/limit"
@@ -79,6 +81,7 @@ func (s *Server) assembleListening(set *counters.Set) (err error) {
 // assembleAuth builds what finds out who a request comes from, and decides whether it may pass.
 func (s *Server) assembleAuth(set *counters.Set) (err error) {
 	cfg, deps := &s.cfg, &s.deps
+	s.blocklist = blocklist.NewFilter(&attachment.Store{Blobs: deps.Admin}, deps.Board.Settings)
 	authDeps := auth.Deps{
 		Users:     deps.Admin,
 		History:   deps.History,
@@ -87,6 +90,7 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		PublicURL: s.urls.Public,
 		Registry:  deps.Names,
 		Networks:  deps.Networks,
+		Blocklist: s.blocklist,
 		Captchas:  deps.Captchas,
 		Clients:   s.clients,
 		Log:       s.log,

@@ -166,6 +166,7 @@ func (s *Server) assemblePlaying() {
 		Timeout:           cfg.PlaceTimeout,
 	})
 	s.groupsAPI = groups.New(groups.Deps{
+		Blocklist:  s.blocklist,
 		Groups:     deps.Groups,
 		Names:      deps.Names,
 		Clients:    s.clients,
@@ -215,6 +216,8 @@ func (s *Server) assembleAdmin() {
 		Events:         deps.Archive,
 		Attachments:    &attachment.Store{Blobs: deps.Admin},
 		ParsePalette:   deps.ParsePalette,
+		ParseNames:     deps.ParseNames,
+		Blocklist:      s.blocklist,
 		AddDelays:      deps.AddDelays,
 		Memory:         cfg.Memory,
 	})

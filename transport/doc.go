@@ -23,6 +23,7 @@
 //   - httpjson: JSON bodies
 //   - route: routes, their roles, and handlers that return errors
 //   - limit: limits per client address, and trusted proxies
+//   - attachment, blocklist: the files that the settings name; the words that names may not have
 //   - auth: who a request comes from
 //   - ws: websocket sessions
 //

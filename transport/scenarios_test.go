@@ -150,6 +150,9 @@ var scenarios = []scenario{
 	{host, "POST /stamp", `{"picture":"R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAkQBADs=","x":30,"y":30,"dry_run":false}`, 202}, // a black GIF of one pixel
 	{host, "POST /invites", `{"names":["Gus"]}`, 201},
 	{host, "GET /invites", "", 200},
+	{host, "POST /invites/parse", `{"text":"Gus"}`, 200},
+	{host, "GET /blocked-words", "", 200},
+	{host, "GET /blocked-words/names", "", 200},
 	{host, "POST /people/link", `{"user":"Gus"}`, 200},
 	{host, "POST /people/erase", `{"user":"bob"}`, 200},
 	{host, "POST /invites/revoke", `{"invites":["Gus"]}`, 200},

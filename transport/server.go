@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/directory"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/histories"
@@ -56,6 +57,7 @@ type Server struct {
 	crossOrigin *http.CrossOriginProtection
 	admission   *admission
 	auth        *auth.Authenticator
+	blocklist   *blocklist.Filter
 	access      *access
 	adminToken  *adminToken
 	publicMux   *route.Mux

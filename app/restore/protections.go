@@ -20,6 +20,8 @@ const (
 	SignInMode
 	Private
 	Captcha
+	GuestList
+	BlockedWords
 	NewcomerWait
 	ReservedNames
 	AddressLimits
@@ -52,6 +54,8 @@ var protections = [...]struct {
 	SignInMode:         {name: "the sign-in mode", setting: &settingRule{tighten: keepSignInMode}},
 	Private:            {name: "being private", setting: higherIsStricter("private")},
 	Captcha:            {name: "the captcha", setting: higherIsStricter("captcha")},
+	GuestList:          {name: "the need for an invite", setting: higherIsStricter("invites_only")},
+	BlockedWords:       {name: "blocked words", setting: &settingRule{[]string{"blocked_words_id"}, keepBlockedWords}},
 	NewcomerWait:       {name: "the wait for newcomers", setting: higherIsStricter("newcomer_wait_ms")},
 	ReservedNames:      {name: "reserved names", setting: higherIsStricter("keep_names")},
 	AddressLimits:      {name: "the limits per address", setting: lowerIsStricter(addressLimits...)},

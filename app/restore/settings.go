@@ -55,6 +55,15 @@ func keepSignInMode(s, other *board.Settings) bool {
 	return true
 }
 
+// keepBlockedWords takes over the other list, if there is one. Two lists are not merged.
+func keepBlockedWords(s, other *board.Settings) bool {
+	if other.BlockedWordsID == "" || other.BlockedWordsID == s.BlockedWordsID {
+		return false
+	}
+	s.BlockedWordsID = other.BlockedWordsID
+	return true
+}
+
 // keepPause leaves a closed board closed.
 func keepPause(s, other *board.Settings) bool {
 	if s.Frozen || !other.Frozen || !other.Paused {
@@ -170,7 +179,7 @@ func checkStorable(r board.SettingsRecord) error {
 	return errors.Join(err, r.Validate())
 }
 
-// keepAttachments copies the rules, links and logo that the new board's settings name.
+// keepAttachments copies the attachments that the new board's settings name.
 // A reset copies only the settings themselves.
 func (k *keeper) keepAttachments(ctx context.Context, from newerBoard) error {
 	settings, err := newestSettings(ctx, k.to)

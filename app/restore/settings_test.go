@@ -52,6 +52,8 @@ func TestTheStricterSettingWins(t *testing.T) {
 		SignInMode:     func(s *board.Settings) { s.SignIn = "invite" },
 		Private:        func(s *board.Settings) { s.Private = true },
 		Captcha:        func(s *board.Settings) { s.Captcha = true },
+		GuestList:      func(s *board.Settings) { s.InvitesOnly = true },
+		BlockedWords:   func(s *board.Settings) { s.BlockedWordsID = "words" },
 		NewcomerWait:   func(s *board.Settings) { s.NewcomerWaitMs = 5 },
 		ReservedNames:  func(s *board.Settings) { s.KeepNames = true },
 		AddressLimits:  func(s *board.Settings) { s.ConnectionsPerAddress, s.RequestsPerSecond, s.SignInsPerHour = 1, 2, 3 },

@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/transport/admin/setup"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -56,6 +57,7 @@ type Deps struct {
 	Maintenance operate.Maintenance
 	Exporter    operate.Exporter  // optional
 	Attachments *attachment.Store // keeps the rules, the links and the logo
+	Blocklist   *blocklist.Filter
 	Auth        *auth.Authenticator
 	Clients     *limit.Clients  // limits the requests of each address
 	Problems    *problem.Writer // counts the failures of streamed answers
@@ -69,6 +71,8 @@ type Deps struct {
 	Drain func()
 	// ParsePalette reads the colours in a file. It is optional.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
+	// ParseNames reads a pasted list of guests. It is optional.
+	ParseNames func(text string) ([]board.Name, error)
 
 	// PublicURL returns the page's address, for links.
 	PublicURL func() string

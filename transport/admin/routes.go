@@ -86,6 +86,13 @@ func rosterRoutes(deps *Deps, users *staff.UserFinder) []route.Route {
 	return routesOf(
 		&roster.People{Registry: deps.Registry, Auth: deps.Auth, Users: users, Log: deps.Log},
 		&roster.Invites{Registry: deps.Registry, Auth: deps.Auth, Users: users, Log: deps.Log},
+		&roster.GuestList{Registry: deps.Registry, Parse: deps.ParseNames},
+		&roster.BlockedWords{
+			Filter:    deps.Blocklist,
+			Directory: deps.Registry.Directory,
+			Users:     deps.Operations,
+			Groups:    deps.Groups,
+		},
 		&roster.Roles{Registry: deps.Registry, Auth: deps.Auth, Log: deps.Log},
 		&roster.Room{Registry: deps.Registry, Auth: deps.Auth, PublicURL: deps.PublicURL, Log: deps.Log},
 	)

@@ -1,4 +1,5 @@
-// Package attachment checks and stores the event's rules, links and logo (board.Attachment). Begin with Store.
+// Package attachment checks and stores the event's rules, links, logo and blocked words (board.Attachment).
+// Begin with Store.
 package attachment
 
 import (
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/logo"
@@ -42,8 +44,10 @@ func (s *Store) Put(ctx context.Context, kind board.Attachment, file []byte) (id
 		file, err = cleanLinks(file)
 	case board.AttachmentLogo:
 		file, err = logo.Clean(file)
+	case board.AttachmentBlockedWords:
+		file, err = cleanBlockedWords(file)
 	default:
-		return "", problem.New(problem.NotFound, "an attachment is rules, links or logo")
+		return "", problem.New(problem.NotFound, "an attachment is rules, links, logo or blocked_words")
 	}
 	if err != nil {
 		return "", problem.Faults(err)
@@ -88,13 +92,37 @@ func (s *Store) CheckChange(ctx context.Context, current, next *board.Settings) 
 // otherLineBreaks are those that word processors leave in copied text.
 var otherLineBreaks = strings.NewReplacer("\v", "\n", "\f", "\n", "\u2028", "\n", "\u2029", "\n")
 
-func cleanRules(file []byte) ([]byte, error) {
+// plainText decodes a text file. ok is false for any other file.
+func plainText(file []byte) (text string, ok bool) {
 	decoded, err := io.ReadAll(textfile.NewReader(bytes.NewReader(file)))
 	if err != nil || bytes.HasPrefix(decoded, []byte(`{\rtf`)) || bytes.HasPrefix(decoded, []byte("%PDF-")) {
+		return "", false
+	}
+	return otherLineBreaks.Replace(string(decoded)), true
+}
+
+func cleanRules(file []byte) ([]byte, error) {
+	text, ok := plainText(file)
+	if !ok {
 		return nil, errors.New("the rules are not plain text: save them as a .txt file in UTF-8")
 	}
-	text := strings.TrimSpace(otherLineBreaks.Replace(string(decoded)))
+	text = strings.TrimSpace(text)
 	return []byte(text), board.CheckRules(text)
+}
+
+func cleanBlockedWords(file []byte) ([]byte, error) {
+	text, ok := plainText(file)
+	if !ok {
+		return nil, errors.New("the blocked words are not plain text: save them as a .txt file in UTF-8")
+	}
+	list, err := names.ParseBlocklist(text)
+	if err != nil {
+		return nil, err
+	}
+	if list.String() == "" {
+		return nil, errors.New("the list of blocked words is empty: write some, or remove it")
+	}
+	return []byte(list.String()), nil
 }
 
 func cleanLinks(file []byte) ([]byte, error) {

@@ -46,6 +46,7 @@ type shared struct {
 	claims         *claims
 	identifier     *Identifier
 	cookies        *Cookies
+	browserBans    *browserBans
 	origins        *Origins
 	issuer         *Issuer
 	captcha        *captcha.Gate
@@ -65,8 +66,9 @@ func newShared(cfg Config, deps Deps) *shared {
 	s.claims = newClaims(cfg, deps, s.signer, s.registryErrors)
 	s.identifier = newIdentifier(cfg, deps, s.signer, s.nameRules, s.replaced, s.metrics)
 	s.cookies = newCookies(cfg, deps, s.signer)
-	s.issuer = newIssuer(cfg, s.signer, s.cookies, s.origins, s.claims, s.metrics)
-	s.newcomers = newNewcomers(cfg, deps, s.signer, s.captcha)
+	s.browserBans = newBrowserBans(s.cookies, s.signer, s.identifier)
+	s.issuer = newIssuer(cfg, s)
+	s.newcomers = newNewcomers(cfg, deps, s.signer, s.captcha, s.browserBans)
 	return s
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/limit"
 )
 
@@ -85,6 +86,7 @@ type Deps struct {
 	Board     Board
 	Registry  *people.Service
 	Networks  *networks.Service
+	Blocklist *blocklist.Filter
 	Captchas  captcha.UsedTokens               // records which solved captchas are used up
 	PublicURL func() string                    // the page's address for links, without a slash at the end
 	Providers *reload.Value[[]*oauth.Provider] // only in mode Accounts

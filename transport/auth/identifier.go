@@ -73,15 +73,23 @@ func (i *Identifier) Identify(r *http.Request) (Identity, error) {
 	if who, err := i.byJWTCookie(r); err != nil || who.User != "" {
 		return who, err
 	}
+	if token, ok := i.sessionToken(r); ok {
+		return i.byToken(r, token, ByCookie)
+	}
+	return Identity{}, nil
+}
+
+// sessionToken returns the token in this board's session cookie. It may be invalid.
+func (i *Identifier) sessionToken(r *http.Request) (token string, ok bool) {
 	if cookie, err := r.Cookie(i.signer.CookieName()); err == nil {
-		return i.byToken(r, cookie.Value, ByCookie)
+		return cookie.Value, true
 	}
 	for _, name := range sharedCookieNames {
 		if token, ok := tokenInSharedCookie(r, name, i.signer); ok {
-			return i.byToken(r, token, ByCookie)
+			return token, true
 		}
 	}
-	return Identity{}, nil
+	return "", false
 }
 
 // identifyForSignIn is Identify for requests that sign in: an invalid token counts as none.

@@ -27,19 +27,21 @@ type Issuer struct {
 	mode    Mode
 	signer  *Signer
 	cookies *Cookies
+	bans    *browserBans
 	origins *Origins
 	claims  *claims
 	metrics *metrics
 }
 
-func newIssuer(cfg Config, signer *Signer, cookies *Cookies, origins *Origins, claims *claims, m *metrics) *Issuer {
+func newIssuer(cfg Config, parts *shared) *Issuer {
 	return &Issuer{
 		mode:    cfg.Mode,
-		signer:  signer,
-		cookies: cookies,
-		origins: origins,
-		claims:  claims,
-		metrics: m,
+		signer:  parts.signer,
+		cookies: parts.cookies,
+		bans:    parts.browserBans,
+		origins: parts.origins,
+		claims:  parts.claims,
+		metrics: parts.metrics,
 	}
 }
 
@@ -60,6 +62,7 @@ func (i *Issuer) issue(w http.ResponseWriter, r *http.Request, who Identity) Sig
 		maxAge = untilBrowserCloses
 	}
 	i.cookies.setSession(w, r, token, maxAge)
+	i.bans.remember(w, r, who.User)
 	return SignedIn{
 		ID:          who.User,
 		User:        who.Name.Short(),
@@ -105,12 +108,18 @@ func (i *Issuer) DropBadCookie(w http.ResponseWriter, r *http.Request, refused I
 		i.issue(w, r, who)
 		return
 	}
+	i.signOut(w, r)
+}
+
+// signOut deletes the session cookies. A ban stays with the browser.
+func (i *Issuer) signOut(w http.ResponseWriter, r *http.Request) {
 	i.cookies.deleteSession(w, r)
+	i.bans.remember(w, r, "")
 }
 
 // postLogout answers POST /api/logout. The server stores no tokens, so it only deletes the cookies.
 func (i *Issuer) postLogout(w http.ResponseWriter, r *http.Request) error {
-	i.cookies.deleteSession(w, r)
+	i.signOut(w, r)
 	w.Header().Set("Cache-Control", httpjson.CacheNone)
 	w.WriteHeader(http.StatusNoContent)
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -20,6 +21,7 @@ type nameRules struct {
 	users          Users
 	history        History
 	board          Board
+	blocklist      *blocklist.Filter
 	registryErrors *RegistryErrors
 	log            *slog.Logger
 }
@@ -30,6 +32,7 @@ func newNameRules(cfg Config, deps Deps, registryErrors *RegistryErrors) *nameRu
 		users:          deps.Users,
 		history:        deps.History,
 		board:          deps.Board,
+		blocklist:      deps.Blocklist,
 		registryErrors: registryErrors,
 		log:            deps.Log,
 	}
@@ -59,9 +62,12 @@ func (n *nameRules) resolve(ctx context.Context, given string) (board.Name, erro
 	return canonical, nil
 }
 
-// checkClaim refuses the names that people may not claim: titles of the staff, and the names of imported painters.
+// checkClaim refuses the names that people may not claim: blocked words, staff titles, and imported painters' names.
 // known says whether the board has seen a user with this name as their ID.
 func (n *nameRules) checkClaim(ctx context.Context, name board.Name) (known bool, err error) {
+	if err := n.checkWords(ctx, name); err != nil {
+		return false, err
+	}
 	known, err = n.isKnown(ctx, name.Short())
 	switch {
 	case err != nil:
@@ -76,9 +82,12 @@ func (n *nameRules) checkClaim(ctx context.Context, name board.Name) (known bool
 	return known, nil
 }
 
-// checkUse refuses a title of the staff to somebody who will only use it as a name.
+// checkUse refuses blocked words and titles of the staff to somebody who will only use a name.
 // People may go on using a title that the board knows.
 func (n *nameRules) checkUse(ctx context.Context, name board.Name) error {
+	if err := n.checkWords(ctx, name); err != nil {
+		return err
+	}
 	if !names.IsStaffTitle(name) {
 		return nil
 	}
@@ -92,6 +101,13 @@ func (n *nameRules) checkUse(ctx context.Context, name board.Name) error {
 		return problem.New(problem.NameTaken, "")
 	}
 	return nil
+}
+
+// checkWords refuses a name with a blocked word.
+func (n *nameRules) checkWords(ctx context.Context, name board.Name) error {
+	ctx, cancel := context.WithTimeout(ctx, n.queryTimeout)
+	defer cancel()
+	return n.blocklist.Check(ctx, string(name))
 }
 
 // isKnown reports whether the board has ever seen a user.

@@ -32,24 +32,26 @@ var (
 	codeSeparators = strings.NewReplacer("-", "", " ", "")
 )
 
-// Newcomers enforces the four ways in which hosts keep a banned player from starting again: a closed network, the
-// room code, the captcha, and a wait before the first tile.
+// Newcomers enforces what keeps a banned player from starting again: the guest list, the ban of their browser,
+// a closed network, the room code, the captcha, and a wait before the first tile.
 // No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
 type Newcomers struct {
 	mode     Mode
 	signer   *Signer
 	captcha  *captcha.Gate
+	bans     *browserBans
 	registry *people.Service
 	networks *networks.Service
 	board    Board
 	clients  *limit.Clients
 }
 
-func newNewcomers(cfg Config, deps Deps, signer *Signer, gate *captcha.Gate) *Newcomers {
+func newNewcomers(cfg Config, deps Deps, signer *Signer, gate *captcha.Gate, bans *browserBans) *Newcomers {
 	return &Newcomers{
 		mode:     cfg.Mode,
 		signer:   signer,
 		captcha:  gate,
+		bans:     bans,
 		registry: deps.Registry,
 		networks: deps.Networks,
 		board:    deps.Board,
@@ -81,8 +83,14 @@ func (n *Newcomers) admit(r *http.Request, user board.UserID) (Identity, error) 
 	}, nil
 }
 
-// check refuses a newcomer who is from a closed network, or lacks the room code or a solved captcha.
+// check refuses a newcomer who may not join. Invited guests never come here.
 func (n *Newcomers) check(r *http.Request) error {
+	if n.board.Settings().InvitesOnly {
+		return problem.New(problem.Auth, "new players need an invite from the host")
+	}
+	if err := n.bans.check(r); err != nil {
+		return err
+	}
 	if err := n.checkNetwork(r); err != nil {
 		return err
 	}

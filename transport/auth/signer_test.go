@@ -73,7 +73,7 @@ func TestReplacedSetIsBounded(t *testing.T) {
 
 func TestStepCookiesExpireAndCannotBeSwapped(t *testing.T) {
 	s, now := NewSigner(testKey, Accounts), time.Unix(2_000_000_000, 0)
-	sealed := s.sealStep(stepAttempt, "secret", now)
+	sealed := s.sealStep(stepAttempt, "secret", now.Add(stepTTL))
 	if got := s.openStep(stepAttempt, sealed, now.Add(stepTTL-time.Second)); got != "secret" {
 		t.Errorf("in time: %q, want secret", got)
 	}

@@ -19,17 +19,22 @@ const (
 	stepCaptcha = "captcha" // that account, once it has passed the captcha
 )
 
+// stepBanned is the step from a banned user's sign-out to the next sign-in. See browserBans.
+const stepBanned = "banned"
+
 // stepCookie is a signed cookie that carries a value from one request of a sign-in to the next.
 // So each request can reach another node.
 type stepCookie struct {
 	step    string
 	name    string
+	ttl     time.Duration
 	signer  *Signer
 	cookies *Cookies
 }
 
 func (c *Cookies) forStep(step string) stepCookie {
-	return stepCookie{step: step, name: c.signer.CookieName() + "_" + step, signer: c.signer, cookies: c}
+	name := c.signer.CookieName() + "_" + step
+	return stepCookie{step: step, name: name, ttl: stepTTL, signer: c.signer, cookies: c}
 }
 
 // Get returns the cookie's value, or "" if it is missing or invalid.
@@ -41,19 +46,18 @@ func (c stepCookie) Get(r *http.Request) string {
 	return c.signer.openStep(c.step, cookie.Value, time.Now())
 }
 
-// Set stores a value for stepTTL.
+// Set stores a value for the cookie's ttl.
 func (c stepCookie) Set(w http.ResponseWriter, r *http.Request, value string) {
-	sealed := c.signer.sealStep(c.step, value, time.Now())
-	c.cookies.set(w, r, c.name, sealed, int(stepTTL/time.Second))
+	sealed := c.signer.sealStep(c.step, value, time.Now().Add(c.ttl))
+	c.cookies.set(w, r, c.name, sealed, int(c.ttl/time.Second))
 }
 
 // Delete deletes the cookie.
 func (c stepCookie) Delete(w http.ResponseWriter, r *http.Request) { c.cookies.delete(w, r, c.name) }
 
 // sealStep returns base64url of a MAC, the expiry in Unix seconds, and the value.
-func (s *Signer) sealStep(step, value string, now time.Time) string {
-	expires := now.Add(stepTTL).Unix()
-	payload := binary.BigEndian.AppendUint64(nil, uint64(expires))
+func (s *Signer) sealStep(step, value string, expires time.Time) string {
+	payload := binary.BigEndian.AppendUint64(nil, uint64(expires.Unix()))
 	payload = append(payload, value...)
 	mac := s.derive(step, string(payload))
 	return base64.RawURLEncoding.EncodeToString(slices.Concat(mac, payload))

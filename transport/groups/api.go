@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/people"
 	peoplegroups "github.com/placed-board/placed/people/groups"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -23,9 +24,10 @@ import (
 
 // Deps are the dependencies of an API.
 type Deps struct {
-	Groups  *peoplegroups.Service
-	Names   *people.Service
-	Clients *limit.Clients
+	Groups    *peoplegroups.Service
+	Names     *people.Service
+	Clients   *limit.Clients
+	Blocklist *blocklist.Filter
 
 	Settings   func() board.SettingsRecord
 	UserStatus func(context.Context, board.UserID) (board.UserStatus, error)

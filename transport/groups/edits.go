@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
@@ -47,7 +48,7 @@ func (a *API) tilesNeeded(ctx context.Context, who auth.Identity) (int, error) {
 
 // postGroup answers POST /api/v1/groups.
 func (a *API) postGroup(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-	name, err := readGroupName(w, r, who)
+	name, err := a.readGroupName(w, r, who)
 	if err != nil {
 		return err
 	}
@@ -85,7 +86,7 @@ func readName(w http.ResponseWriter, r *http.Request) (string, error) {
 	return body.Name, err
 }
 
-func readGroupName(w http.ResponseWriter, r *http.Request, who auth.Identity) (board.Name, error) {
+func (a *API) readGroupName(w http.ResponseWriter, r *http.Request, who auth.Identity) (board.Name, error) {
 	text, err := readName(w, r)
 	if err != nil {
 		return "", err
@@ -97,7 +98,7 @@ func readGroupName(w http.ResponseWriter, r *http.Request, who auth.Identity) (b
 	if who.Role == board.RoleNone && names.IsStaffTitle(name) {
 		return "", problem.New(problem.Reserved, "")
 	}
-	return name, nil
+	return name, a.deps.Blocklist.Check(r.Context(), string(name))
 }
 
 // ParseName applies the rules for the names of players to that of a group. The error is a problem.
@@ -115,7 +116,7 @@ func ParseName(text string) (board.Name, error) {
 
 // putName answers PUT /api/v1/groups/{group}/name.
 func (a *API) putName(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-	name, err := readGroupName(w, r, who)
+	name, err := a.readGroupName(w, r, who)
 	if err == nil {
 		err = a.deps.Groups.Rename(r.Context(), groupOf(r), who.User, name)
 	}
@@ -222,9 +223,22 @@ func (a *API) putTemplate(w http.ResponseWriter, r *http.Request, who auth.Ident
 	if err != nil {
 		return err
 	}
+	if err := a.checkTitle(r, edit.Title); err != nil {
+		return err
+	}
 	settings := a.deps.Settings().Settings
 	err = a.deps.Groups.PutTemplate(r.Context(), groupOf(r), who.User, r.PathValue("template"), edit, &settings)
 	return a.writeOutcome(w, r, err)
+}
+
+// checkTitle refuses a new title with a blocked word. A template may keep the title that it has.
+func (a *API) checkTitle(r *http.Request, title string) error {
+	hasTitle := func(t board.Template) bool { return t.ID == r.PathValue("template") && t.Title == title }
+	tooLong := utf8.RuneCountInString(title) > board.TemplateTitleCharsMax // the service refuses it
+	if tooLong || slices.ContainsFunc(a.deps.Groups.Known(groupOf(r)).Templates, hasTitle) {
+		return nil
+	}
+	return a.deps.Blocklist.Check(r.Context(), title)
 }
 
 // deleteTemplate answers DELETE /api/v1/groups/{group}/templates/{template}?version=N.

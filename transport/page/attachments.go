@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/problem"
+	"github.com/placed-board/placed/transport/route"
 )
 
 // attachmentIcon is the logo in a square. It is not stored, and has the logo's ID.
@@ -19,6 +20,8 @@ var attachmentTypes = map[board.Attachment]string{
 	board.AttachmentLinks: respond.JSON,
 	board.AttachmentLogo:  respond.PNG,
 	attachmentIcon:        respond.PNG,
+
+	board.AttachmentBlockedWords: "text/plain; charset=utf-8",
 }
 
 // attachmentQueueMax is how many attachments may wait while one is read from the store. Further ones get 503.
@@ -31,6 +34,7 @@ type attachmentKey struct {
 
 // GetAttachment answers GET /api/v1/attachments/{kind}/{id} with the event's rules, links, logo or icon.
 // It serves only the attachments of the current settings, so a removed logo gets 404.
+// Only operators get the blocked words here.
 func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
 	kind := board.Attachment(r.PathValue("kind"))
 	id := r.PathValue("id")
@@ -39,7 +43,8 @@ func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
 		storedKind = board.AttachmentLogo
 	}
 	settings := a.deps.Settings()
-	if id != settings.AttachmentID(storedKind) {
+	isSecret := kind == board.AttachmentBlockedWords && !route.CallerOf(r).Has(route.Operator)
+	if isSecret || id != settings.AttachmentID(storedKind) {
 		return problem.New(problem.NotFound, "")
 	}
 

@@ -98,6 +98,8 @@ const (
 
 	Captcha            = "captcha"
 	CaptchaUnavailable = "captcha_unavailable"
+	BrowserBanned      = "browser_banned"
+	NameBlocked        = "name_blocked"
 )
 
 // ownProblems holds the HTTP status and the title of each code.
@@ -188,6 +190,12 @@ var ownProblems = map[string]struct {
 		http.StatusForbidden,
 		"New players must solve a captcha on the board's page. Programs need an invite from the host.",
 	},
+	BrowserBanned: {
+		http.StatusForbidden,
+		"A banned player has used this browser, so nobody new can join in it. " +
+			"Open your own link, or ask the host for an invite.",
+	},
+	NameBlocked: {http.StatusUnprocessableEntity, "The host has blocked a word in that name. Choose another name."},
 	CaptchaUnavailable: {
 		http.StatusServiceUnavailable,
 		"The captcha cannot be checked at the moment. Try again soon, or ask the host for an invite.",

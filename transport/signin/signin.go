@@ -57,17 +57,20 @@ type Options struct {
 	Room      bool                `json:"room,omitempty"`    // newcomers need the room code
 	Captcha   *captcha.Widget     `json:"captcha,omitempty"` // newcomers must solve it
 	KeepNames bool                `json:"keep_names,omitempty"`
+	// InvitesOnly means that newcomers need an invite, whatever the mode.
+	InvitesOnly bool `json:"invites_only,omitempty"`
 }
 
 // Options returns how people sign in at the moment.
 func (a *API) Options() Options {
 	return Options{
-		Auth:      a.deps.Auth.Mode(),
-		SignInURL: a.deps.SignInURL,
-		Accounts:  a.deps.Auth.Accounts.Providers(),
-		Room:      a.deps.Auth.Newcomers.RoomCode() != "",
-		Captcha:   a.deps.Auth.Captcha.Widget(),
-		KeepNames: a.deps.Settings().KeepNames,
+		Auth:        a.deps.Auth.Mode(),
+		SignInURL:   a.deps.SignInURL,
+		Accounts:    a.deps.Auth.Accounts.Providers(),
+		Room:        a.deps.Auth.Newcomers.RoomCode() != "",
+		Captcha:     a.deps.Auth.Captcha.Widget(),
+		KeepNames:   a.deps.Settings().KeepNames,
+		InvitesOnly: a.deps.Settings().InvitesOnly,
 	}
 }
 

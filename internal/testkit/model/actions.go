@@ -31,6 +31,8 @@ var actions = []action{
 
 	{"private or public", 2, changing(privateOrPublic)},
 	{"captcha on or off", 2, changing(captchaOnOrOff)},
+	{"invites only or not", 1, changing(invitesOnlyOrNot)},
+	{"block a word", 1, changing(otherBlockedWord)},
 	{"pause or go on", 1, changing(pausedOrOpen)},
 	{"protect an area", 1, changing(otherProtectedArea)},
 	{"let newcomers wait", 1, changing(otherWait)},

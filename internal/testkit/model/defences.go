@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -12,18 +13,20 @@ import (
 
 // defences are the settings that no restore may weaken.
 type defences struct {
-	private, captcha, paused bool
+	private, captcha, paused, invitesOnly bool
 
 	waitMs    int64 // of newcomers
 	signIns   int   // the limit per hour, or 0 for the node's flag
 	protected tileSet
+	wordsID   string // of the blocked words
 
 	curtain, namesOff bool // of the projector
 }
 
 func defencesOf(s *board.Settings) defences {
 	return defences{
-		s.Private, s.Captcha, s.Paused, s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...),
+		s.Private, s.Captcha, s.Paused, s.InvitesOnly,
+		s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...), s.BlockedWordsID,
 		s.Curtain, s.ProjectorNamesOff,
 	}
 }
@@ -44,6 +47,8 @@ func (set tileSet) has(tile board.Point) bool { return set[slices.Index(tiles, t
 func (s settings) tightened(other settings) settings {
 	s.private = s.private || other.private
 	s.captcha = s.captcha || other.captcha
+	s.invitesOnly = s.invitesOnly || other.invitesOnly
+	s.wordsID = cmp.Or(other.wordsID, s.wordsID)
 	s.waitMs = max(s.waitMs, other.waitMs)
 	s.curtain = s.curtain || other.curtain
 	s.namesOff = s.namesOff || other.namesOff
@@ -73,6 +78,8 @@ func privateOrPublic(g *game) patch { return patch{Private: new(!g.current().pri
 
 func captchaOnOrOff(g *game) patch { return patch{Captcha: new(!g.current().captcha)} }
 
+func invitesOnlyOrNot(g *game) patch { return patch{InvitesOnly: new(!g.current().invitesOnly)} }
+
 func pausedOrOpen(g *game) patch {
 	if g.current().paused {
 		return patch{Frozen: new(false)}
@@ -90,6 +97,14 @@ func otherWait(g *game) patch { return patch{NewcomerWaitMs: new((g.current().wa
 
 // otherLimit chooses a limit that is below the default of the node's flag.
 func otherLimit(g *game) patch { return patch{SignInsPerHour: new((g.current().signIns + 50) % 150)} }
+
+// admitNewcomers ends the need for an invite, as an action of its own.
+func (g *game) admitNewcomers() {
+	if g.current().invitesOnly {
+		g.change(invitesOnlyOrNot(g))
+		g.nextMoment()
+	}
+}
 
 // signUp gets a new identity. It solves the captcha only while that is on.
 func (g *game) signUp() client.SignedIn {
@@ -114,6 +129,6 @@ func (g *game) readAsStranger(got, want *lines) {
 	if statusOf(err) != http.StatusForbidden {
 		check(err)
 	}
-	got.add("a newcomer needs a captcha: %t", err != nil)
-	want.add("a newcomer needs a captcha: %t", g.current().captcha)
+	got.add("a newcomer needs a captcha or an invite: %t", err != nil)
+	want.add("a newcomer needs a captcha or an invite: %t", g.current().captcha || g.current().invitesOnly)
 }

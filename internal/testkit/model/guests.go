@@ -19,6 +19,7 @@ type guest struct {
 func (g *game) someGuest() *guest {
 	found := pick(g, filter(g.guests, func(v *guest) bool { return !v.signedOut }))
 	if found == nil {
+		g.admitNewcomers()
 		g.tell("a guest arrives")
 		in := g.signUp()
 		found = &guest{name: string(in.User), token: in.Token}

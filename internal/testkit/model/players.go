@@ -22,6 +22,7 @@ func (g *game) painter() *player {
 
 // join signs in as the page does: as a guest, who then chooses a name.
 func (g *game) join() {
+	g.admitNewcomers()
 	p := &player{joined: g.now, erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
 	g.tell("%s joins", p.name)
 	guest := g.signUp()

@@ -63,6 +63,7 @@ var scenes = []string{
 	"back up, captcha on or off, let newcomers wait, limit sign-ins, pause or go on, protect an area, " +
 		"restore, look, join",
 	"back up, plan, restore, look, plan and wait, restore into an empty store",
+	"back up, block a word, invites only or not, restore, look, next event, crash, look, move, look, reset, look, join",
 	"private or public, captcha on or off, copy the disk, private or public, captcha on or off, repair the disk",
 
 	// A protection is in the continuous backup at once, and each restore finds it there.

@@ -55,6 +55,10 @@ func (s settings) with(patches ...patch) settings {
 			s.private = *p.Private
 		case p.Captcha != nil:
 			s.captcha = *p.Captcha
+		case p.InvitesOnly != nil:
+			s.invitesOnly = *p.InvitesOnly
+		case p.BlockedWordsID != nil:
+			s.wordsID = *p.BlockedWordsID
 		case p.NewcomerWaitMs != nil:
 			s.waitMs = *p.NewcomerWaitMs
 		case p.SignInsPerHour != nil:
@@ -77,7 +81,8 @@ func describe(patches ...patch) string { return string(must(json.Marshal(merged(
 // waitsForUpgrade reports whether a held board must refuse a patch, now or as a plan.
 func waitsForUpgrade(p patch) bool {
 	s := settings{}.with(p)
-	return s.private || s.captcha || s.curtain || s.namesOff || s.area != board.Rect{}
+	return s.private || s.captcha || s.curtain || s.namesOff || s.area != board.Rect{} ||
+		s.invitesOnly || s.wordsID != ""
 }
 
 // addSettings adds a version to the model.

@@ -28,6 +28,16 @@ func (h *Settings) useFeatures(ctx context.Context, current, next *board.Setting
 			return err
 		}
 	}
+	if next.InvitesOnly || slices.ContainsFunc(next.Plan, needsInvites) {
+		if err := h.Registry.Level.UseFeature(ctx, feature.GuestLists); err != nil {
+			return err
+		}
+	}
+	if len(next.AttachmentIDs(board.AttachmentBlockedWords)) > 0 {
+		if err := h.Registry.Level.UseFeature(ctx, feature.BlockedWords); err != nil {
+			return err
+		}
+	}
 	turnsCaptchaOn := captchaUses(next) > captchaUses(current)
 	if turnsCaptchaOn {
 		if err := h.useCaptcha(ctx); err != nil {
@@ -60,6 +70,10 @@ func limitsProjector(c board.PlannedChange) bool {
 
 func makesPrivate(c board.PlannedChange) bool {
 	return c.Patch.Private != nil && *c.Patch.Private
+}
+
+func needsInvites(c board.PlannedChange) bool {
+	return c.Patch.InvitesOnly != nil && *c.Patch.InvitesOnly
 }
 
 func setsOpenArea(c board.PlannedChange) bool {

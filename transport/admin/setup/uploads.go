@@ -38,7 +38,7 @@ func (h *Uploads) Routes() []route.Route {
 	}
 }
 
-// postFile answers POST /attachments/{kind} with the ID of the stored rules, links or logo.
+// postFile answers POST /attachments/{kind} with the ID of the stored attachment.
 func (h *Uploads) postFile(w http.ResponseWriter, r *http.Request) error {
 	kind := board.Attachment(r.PathValue("kind"))
 	if kind == board.AttachmentLogo {

@@ -97,6 +97,8 @@ export type SettingTitle = string;
 export type SettingRulesID = string;
 export type SettingLinksID = string;
 export type SettingLogoID = string;
+export type SettingBlockedWordsID = string;
+export type SettingInvitesOnly = boolean;
 export type SettingCaptcha = boolean;
 export type SettingRankingsOff = boolean;
 export type SettingCurtain = boolean;
@@ -178,6 +180,8 @@ export type SettingsRecord = {
     /** @description How long a new identity waits before its first tile. */
     readonly newcomer_wait_ms?: number;
     readonly captcha?: SettingCaptcha;
+    readonly invites_only?: SettingInvitesOnly;
+    readonly blocked_words_id?: SettingBlockedWordsID;
     readonly by: string;
     readonly why: Why;
     /** @description Unix milliseconds. */
@@ -216,6 +220,8 @@ export type SettingsPatch = {
     /** @description How long a new identity waits before its first tile. */
     readonly newcomer_wait_ms?: number;
     readonly captcha?: SettingCaptcha;
+    readonly invites_only?: SettingInvitesOnly;
+    readonly blocked_words_id?: SettingBlockedWordsID;
 };
 export type AddressLimit = number;
 export type PlannedChange = {
@@ -260,10 +266,39 @@ export type SignInOptions = {
     /** @description New players need the room code. */
     readonly room?: boolean;
     readonly captcha?: CaptchaWidget;
+    readonly invites_only?: SettingInvitesOnly;
     /** @description A chosen name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description Where people sign in with jwt and proxy. */
     readonly sign_in_url?: string;
+};
+export type ListText = {
+    readonly text: string;
+};
+export type ListedGuest = {
+    /** @description The name in the list. */
+    readonly listed: string;
+    /** @description The name for the invite. It has a number if somebody else has the listed name. */
+    readonly name: string;
+    /** @description The name has a valid invite already. */
+    readonly invited: boolean;
+};
+export type BlockedNames = {
+    readonly names: readonly BlockedName[];
+    /** @description Further names have a blocked word. */
+    readonly more: boolean;
+};
+export type BlockedName = {
+    /** @enum {string} */
+    readonly kind: "player" | "group" | "template";
+    readonly name: string;
+    /** @description The blocked word that the name has. */
+    readonly word: string;
+    /** @description The ID of the group, or of the template's group. */
+    readonly group?: string;
+    readonly group_name?: string;
+    /** @description The ID of the template. */
+    readonly template?: string;
 };
 export type CaptchaWidget = {
     readonly site_key: string;
@@ -289,6 +324,7 @@ export type Config = {
     /** @description New players need the room code. */
     readonly room?: boolean;
     readonly captcha?: CaptchaWidget;
+    readonly invites_only?: SettingInvitesOnly;
     /** @description A chosen name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description Where people sign in with jwt and proxy. */
@@ -1259,4 +1295,4 @@ export type Problem = {
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };
-export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "busy" | "captcha" | "captcha_unavailable" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
+export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "browser_banned" | "busy" | "captcha" | "captcha_unavailable" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_blocked" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
-// attachmentFlags hold the event's rules, links and logo. The node checks and decodes them.
+// attachmentFlags hold the event's rules, links, logo and blocked words. The node checks and decodes them.
 type attachmentFlags struct {
 	Rules     *string  `env:"-" xor:"rules" help:"The rules that players see before their first tile, as plain text; empty to remove them."`
 	RulesFile string   `env:"-" xor:"rules" type:"existingfile" help:"A text file with the rules."`
@@ -20,6 +20,9 @@ type attachmentFlags struct {
 	NoLinks   bool     `env:"-" xor:"links" help:"Remove all links."`
 	Logo      string   `env:"-" xor:"logo" type:"existingfile" help:"The event's logo: a PNG, JPEG, GIF or WebP file of up to 32 MB."`
 	NoLogo    bool     `env:"-" xor:"logo" help:"Remove the logo."`
+
+	BlockedWords   string `env:"-" xor:"words" type:"existingfile" help:"A file of all words to block in names."`
+	NoBlockedWords bool   `env:"-" xor:"words" help:"Block no words."`
 }
 
 // attach sends the attachments to the node, and puts their IDs into the patch.
@@ -39,13 +42,17 @@ func (c *attachmentFlags) attach(ctx context.Context, root *Command, patch *boar
 		ids[kind] = &id
 	}
 	patch.RulesID, patch.LinksID, patch.LogoID = ids[board.AttachmentRules], ids[board.AttachmentLinks], ids[board.AttachmentLogo]
+	patch.BlockedWordsID = ids[board.AttachmentBlockedWords]
 	return nil
 }
 
 // files returns the content of the attachments that the flags change. It is nil for those that they remove.
 func (c *attachmentFlags) files() (files map[board.Attachment][]byte, err error) {
 	files = map[board.Attachment][]byte{}
-	for kind, remove := range map[board.Attachment]bool{board.AttachmentRules: c.Rules != nil, board.AttachmentLinks: c.NoLinks, board.AttachmentLogo: c.NoLogo} {
+	for kind, remove := range map[board.Attachment]bool{
+		board.AttachmentRules: c.Rules != nil, board.AttachmentLinks: c.NoLinks, board.AttachmentLogo: c.NoLogo,
+		board.AttachmentBlockedWords: c.NoBlockedWords,
+	} {
 		if remove {
 			files[kind] = nil
 		}
@@ -53,7 +60,9 @@ func (c *attachmentFlags) files() (files map[board.Attachment][]byte, err error)
 	if c.Rules != nil && *c.Rules != "" {
 		files[board.AttachmentRules] = []byte(*c.Rules)
 	}
-	for kind, path := range map[board.Attachment]string{board.AttachmentRules: c.RulesFile, board.AttachmentLogo: c.Logo} {
+	for kind, path := range map[board.Attachment]string{
+		board.AttachmentRules: c.RulesFile, board.AttachmentLogo: c.Logo, board.AttachmentBlockedWords: c.BlockedWords,
+	} {
 		if path == "" {
 			continue
 		}

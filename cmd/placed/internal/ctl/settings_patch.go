@@ -47,6 +47,7 @@ type patchFlags struct {
 
 	KeepNames    *bool          `env:"-" setting:"keep_names" xor:"names" help:"With --auth=open: a name belongs to whoever takes it first."`
 	NoKeepNames  bool           `env:"-" xor:"names" help:"Anybody may use a name that has no owner yet."`
+	InvitesOnly  *bool          `env:"-" setting:"invites_only" help:"New players need an invite; --invites-only=false ends it."`
 	NewcomerWait *time.Duration `env:"-" setting:"newcomer_wait_ms" help:"How long new players wait before their first tile, such as 2m."`
 	Captcha      *bool          `env:"-" setting:"captcha" help:"Make new players solve a captcha; --captcha=false ends it. The nodes need --captcha-site-key."`
 

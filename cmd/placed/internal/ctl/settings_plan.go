@@ -48,7 +48,10 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 	// Fake a previous version that differs in each patched field, so that settingsChanges lists them all.
 	old := next
 	old.Palette, old.Protected = settings.Palette, settings.Protected
-	for text, patched := range map[*string]*string{&old.Title: p.Title, &old.RulesID: p.RulesID, &old.LinksID: p.LinksID, &old.LogoID: p.LogoID} {
+	for text, patched := range map[*string]*string{
+		&old.Title: p.Title, &old.RulesID: p.RulesID, &old.LinksID: p.LinksID, &old.LogoID: p.LogoID,
+		&old.BlockedWordsID: p.BlockedWordsID,
+	} {
 		if patched != nil {
 			*text += "?"
 		}
