@@ -13,6 +13,12 @@ func TestEventSetup(t *testing.T) {
 	runScript(t, startServer(t, time.Minute, "--width", "60", "--height", "40"), "event.test.mjs", t.ArtifactDir())
 }
 
+// TestClass fails if a teacher cannot let only her class in, block words, or keep a banned pupil from joining again.
+func TestClass(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, time.Minute, "--width", "60", "--height", "40"), "class.test.mjs", t.ArtifactDir())
+}
+
 // TestGrowth fails if a host cannot let the board grow on a schedule, or if players see it too early or are not told.
 func TestGrowth(t *testing.T) {
 	t.Parallel()

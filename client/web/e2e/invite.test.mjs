@@ -1,7 +1,7 @@
 // Invite links on a board that requires them. Run by page_test.go.
 
 import assert from "node:assert/strict";
-import { hostAs } from "./desk.mjs";
+import { hostAs, section, tab, waitVisible } from "./desk.mjs";
 import { adminApi, check, DESKTOP, ignoreFaults, open, settings, shot, text, WAIT, waitLive } from "./harness.mjs";
 import { assertOneLine, waitText } from "./screens.mjs";
 
@@ -63,6 +63,10 @@ check("an invite's link works in a tab that shows the board already", async () =
   await waitLive(page);
   assert.ok(!page.url().includes("invite"), "the invite is removed from the URL");
   await hostAs(page, "Guest4", { links: true });
+  await tab(page, "people");
+  await section(page, "Who may join");
+  await waitVisible(page, "--auth invite");
+  assert.equal(await page.getByRole("button", { name: "Anybody" }).count(), 0, "the operator's flag wins");
   await page.context().close();
   ignoreFaults(/status of 422/); // the first attempt had no name
 });

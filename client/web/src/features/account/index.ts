@@ -70,8 +70,9 @@ class Steps {
 
   /** Shows the step that fits the board and the user. */
   start(): void {
-    const { auth, user, anonymous } = this.#state;
+    const { auth, user, anonymous, invites_only } = this.#state;
     if (user !== "" && !anonymous) this.#signedIn();
+    else if (auth === "open" && user === "" && invites_only) this.#pasteInvite();
     else if (auth === "open") this.#chooseName();
     else if (auth === "invite") this.#pasteInvite();
     else if (auth === "accounts") this.#chooseProvider();
@@ -155,7 +156,8 @@ class Steps {
   async enterRoom(code: string): Promise<void> {
     setRoomCode(code);
     if (this.#state.user !== "") return;
-    if (this.#state.auth === "open" && this.#state.captcha === undefined) await this.#send("anonymous");
+    const { auth, captcha, invites_only } = this.#state;
+    if (auth === "open" && captcha === undefined && !invites_only) await this.#send("anonymous");
     else this.start();
   }
 

@@ -16,6 +16,7 @@ export interface State {
   readonly room?: boolean;
   readonly captcha?: object;
   readonly keep_names?: boolean;
+  readonly invites_only?: boolean;
   readonly user: string; // "" for nobody
   readonly display_name?: string; // the whole name, if user is only its beginning
   readonly anonymous: boolean;

@@ -118,7 +118,9 @@ export async function printCards(desk: Desk, invites: readonly Invite[]): Promis
   const logo = await loadLogo(desk.settings.logo_id);
   for (const invite of invites) {
     const heading = [logo ? logo.cloneNode() : "", title && h("strong", {}, title), h("p", {}, t("desk.scan"))];
-    cards.append(h("div", {}, ...heading, await drawCode(shareable(desk, invite.link)), h("p", {}, wholeName(invite) || invite.id.slice(0, 4))));
+    const link = shareable(desk, invite.link); // also as text, for a computer without a camera
+    const name = h("p", {}, wholeName(invite) || invite.id.slice(0, 4));
+    cards.append(h("div", {}, ...heading, await drawCode(link), name, h("small", {}, link)));
   }
   // The cards stay in the page, because phones print long after print() has returned.
   document.getElementById("desk-cards")?.remove();

@@ -144,6 +144,10 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
     case "captcha":
       return labelled(t("desk.captcha"), s[key] ? t("desk.captchaOn") : t("desk.captchaOff"));
+    case "invites_only":
+      return s[key] ? t("desk.joining.listOn") : t("desk.joining.listOff");
+    case "blocked_words_id":
+      return labelled(t("desk.blockedWords"), s[key] && t("desk.blockedWords.changed"));
     case "groups_off":
       return s[key] ? t("desk.did.groupsOff") : t("desk.did.groupsOn");
     case "pinned_group":

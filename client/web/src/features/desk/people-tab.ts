@@ -3,7 +3,10 @@
 import { h, Refused, t } from "../../app.js";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { bansSection } from "./bans.ts";
+import { blockedWordsSection } from "./blocked-words.ts";
 import type { Desk } from "./desk.ts";
+import { guestListForm } from "./guest-list.ts";
+import { joiningChoice, needsInvites } from "./joining.ts";
 import { guestLinkView, inviteName, linkButton, networkChoice, printCards, projectorView, revokeButton, showPersonalLink } from "./links.ts";
 import { newcomersSection } from "./newcomers.ts";
 import { isMe, nameInput } from "./person.ts";
@@ -12,7 +15,9 @@ import { playersSection } from "./players.ts";
 import { codeOf } from "./server.ts";
 import { timingSection } from "./timing.ts";
 import { confirmUndoModerator } from "./undo-moderator.ts";
-import { field, group, hint, item, list, numberInput, row, section, select, type Child, type Part } from "./widgets.ts";
+import {
+  field, group, hint, item, list, numberInput, row, section, select, warning, type Child, type Part,
+} from "./widgets.ts";
 
 /** The server creates at most this many invites at once. */
 const INVITES_MAX = 250;
@@ -30,21 +35,35 @@ export function peopleTab(desk: Desk): Part {
     bans.element.setAttribute("open", "");
     return group(playersSection(desk), playerGroupsSection(desk), timingSection(desk), bans);
   }
+  const key = () => [desk.revision, needsInvites(desk)];
   const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
-    section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], () => desk.revision);
+    section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], key);
   const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
   return group(
-    ...only(["open", "accounts"], loaded<Room>(t("desk.guestLink"), "room", (desk, room) => guestLinkView(desk, room.link))),
+    ...only(["open", "accounts"], loaded(t("desk.guestLink"), "room", guestLink)),
     loaded(t("desk.projector"), "room", projectorView),
     playersSection(desk),
     playerGroupsSection(desk),
     loaded(t("desk.moderators"), "moderators", moderators),
+    loaded(t("desk.joining"), "room", joining),
     ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
     ...only(["open", "accounts"], newcomersSection(desk)),
     timingSection(desk),
+    blockedWordsSection(desk),
     bans,
   );
+}
+
+/** Says that neither the link nor the room code admits anybody while guests need invites. */
+const invitesWarning = (desk: Desk) => (needsInvites(desk) ? warning(t("desk.joining.listEffect")) : "");
+
+function guestLink(desk: Desk, { link }: Room): Child[] {
+  return [invitesWarning(desk), ...guestLinkView(desk, link)];
+}
+
+function joining(desk: Desk, { code }: Room): Child[] {
+  return [...joiningChoice(desk, code), needsInvites(desk) ? guestListForm(desk) : ""];
 }
 
 function moderators(desk: Desk, all: Invite[]): Child[] {
@@ -115,8 +134,9 @@ export function invites(desk: Desk, all: Invite[]): Child[] {
   const search = h("input", { type: "search", input: filter });
   filter();
   return [
+    guestListForm(desk),
     h("form", { class: "desk-inline" }, field(t("desk.inviteCount"), count), desk.submit(t("desk.create"), create)),
-    ...(desk.settings.sign_in === "invite" ? networkChoice(desk) : []), // such a board has no link for all guests
+    ...(needsInvites(desk) ? networkChoice(desk) : []), // such a board has no link for all guests
     unused.length > 0 ? desk.button(t("desk.printUnused", { n: unused.length }), () => printCards(desk, unused)) : "",
     valid.length > 0 ? field(t("desk.search"), search) : "",
     items,
@@ -128,7 +148,7 @@ function roomCode(desk: Desk, { code }: Room): Child[] {
   const remove = code && desk.confirmButton(t("desk.remove"), t("desk.roomOffTitle"), t("desk.roomOff"), "room", { on: false });
   return [
     h("p", { class: "desk-code" }, code),
-    hint(code ? t("desk.roomOn") : t("desk.roomOff")),
+    invitesWarning(desk) || hint(code ? t("desk.roomOn") : t("desk.roomOff")),
     row(remove, desk.confirmButton(t("desk.newCode"), t("desk.newCodeTitle"), t("desk.newCodeEffect"), "room", { on: true })),
   ];
 }

@@ -5,6 +5,7 @@ import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import { wordText } from "../../protocol/hash.ts";
 import type { Desk } from "../desk/desk.ts";
 import { growthButton } from "../desk/growth.ts";
+import { joiningChoice, needsInvites } from "../desk/joining.ts";
 import { guestLinkView } from "../desk/links.ts";
 import { invites } from "../desk/people-tab.ts";
 import { nextClosing, nextOpening } from "../desk/schedule.ts";
@@ -46,17 +47,21 @@ const TIMES: Form = {
   key: ({ settings }) => [nextOpening(settings)?.at_ms, nextClosing(settings)?.at_ms],
 };
 const GROWTH: Form = { build: (desk) => [growthButton(desk), plannedList(desk)], key: (desk) => desk.settings.plan };
+const GUESTS: Form = { build: guests, key: (desk) => [desk.revision, needsInvites(desk)] };
 
 const STAGES: readonly Stage[] = [
   { name: "identity", title: "setup.identity", forms: [{ build: identity, key: identityKey }] },
   { name: "size", title: "setup.sizeAndPace", forms: [SIZE_AND_PACE] },
   { name: "times", title: "desk.schedule", forms: [TIMES, GROWTH] },
-  { name: "guests", title: "desk.guestLink", forms: [{ build: guests, key: (desk) => desk.revision }], adds: true },
+  { name: "guests", title: "desk.joining", forms: [GUESTS], adds: true },
 ];
 
 function guests(desk: Desk): Child[] {
-  if (desk.settings.sign_in === "invite") return [desk.load("invites?claims=false", invites.bind(null, desk))];
-  return [desk.load<{ link: string }>("room", (room) => guestLinkView(desk, room.link))];
+  const cards = () => [desk.load("invites?claims=false", invites.bind(null, desk))];
+  return [desk.load<{ code: string; link: string }>("room", ({ code, link }) => [
+    ...joiningChoice(desk, code),
+    ...(needsInvites(desk) ? cards() : guestLinkView(desk, link)),
+  ])];
 }
 
 /** The tab "Event" of a host: its sections below a button that opens the guide, or the guide in their place. */

@@ -62,13 +62,16 @@ export class Sidebar {
   }
 
   async #invite(): Promise<void> {
-    const { auth, room }: Config = await (await fetchOK(url("config"))).json();
+    const { auth, room, invites_only }: Config = await (await fetchOK(url("config"))).json();
     // The address of the link preview respects --public-url.
     const announced = document.querySelector<HTMLMetaElement>('meta[property="og:image"]')?.content.replace(/api\/v1\/.*/, "");
     const { address, code } = invitationOf(location.href, announced ?? location.href);
     const line = (key: string, value = "") => h("p", {}, h("span", { "data-t": key }), value && h("strong", {}, value));
-    if (auth === "invite" || address === "") {
-      this.#words.replaceChildren(line(auth === "invite" ? "stream.byInvite" : "stream.local"));
+    const byInvite = auth === "invite" || invites_only;
+    if (byInvite || address === "") {
+      this.#words.replaceChildren(line(byInvite ? "stream.byInvite" : "stream.local"));
+      this.#qr.replaceChildren();
+      this.#drawn = "";
       return translate(this.#words);
     }
     this.#words.replaceChildren(

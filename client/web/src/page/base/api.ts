@@ -80,7 +80,7 @@ export async function fetchPicture(path: string): Promise<ImageBitmap> {
 /** Public server information that is not part of the board's settings. */
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
-  readonly room: boolean; // newcomers need a room code or a captcha, which the dialog asks for
+  readonly room: boolean; // newcomers need a room code, a captcha or an invite, which the dialog asks for
   readonly keepsNames: boolean; // a name has one owner, who keeps the tiles that they placed anonymously
   readonly online: number;
 }
@@ -88,7 +88,12 @@ export interface Config {
 export async function fetchConfig(): Promise<Config> {
   const r = await request("config", REVALIDATE);
   const c = (await r.json()) as ConfigAnswer;
-  return { auth: c.auth, room: !!(c.room || c.captcha), keepsNames: !!c.keep_names, online: c.online };
+  return {
+    auth: c.auth,
+    room: !!(c.room || c.captcha || c.invites_only),
+    keepsNames: !!c.keep_names,
+    online: c.online,
+  };
 }
 
 /** Fetches the reason for the signed-in user's ban, or "" if the moderators gave none. */

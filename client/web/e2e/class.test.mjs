@@ -1,0 +1,88 @@
+// A teacher lets only her class in, blocks words, and bans a pupil at a shared computer. Run by event_test.go.
+
+import assert from "node:assert/strict";
+import { signedInAs, submit, waitDialogText } from "./account.mjs";
+import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import { adminApi, check, DESKTOP, followLink, ignoreFaults, open, PHONE, shot, waitReady } from "./harness.mjs";
+
+const CLASS = "Class 7b\t\n\t\nFirst name\tLast name\nAnn\tLee\n\t\nBob\tRat\nAnn\tLee\nAbsent\ttoday\n";
+let teacher;
+let computer;
+let cards;
+
+const chosen = (name) => teacher.getByRole("button", { name, pressed: true }).waitFor();
+
+check("the guide asks who may join, and makes cards from a spreadsheet", async () => {
+  teacher = await openWithRole({ ...PHONE, viewport: { width: 390, height: 664 } }, "Tess", "host");
+  for (const step of [2, 3, 4]) {
+    await press(teacher, "Next");
+    await waitVisible(teacher, `step ${step} of 4`);
+  }
+  await chosen("Anybody");
+  assert.doesNotMatch(await teacher.innerText("#setup"), /--auth/);
+  await teacher.getByRole("button", { name: "People with the room code" }).press("Enter");
+  await chosen("People with the room code");
+  await waitVisible(teacher, (await adminApi("room", "GET")).code);
+  await shot(teacher, "class-code");
+
+  await press(teacher, "A list of names");
+  await waitVisible(teacher, "Only people with a card");
+  await teacher.getByLabel("Your guests' names").fill(CLASS);
+  await checkDesk(teacher, "class-list");
+  await press(teacher, "Make the cards…");
+  await teacher.getByRole("checkbox", { name: "Absent today" }).uncheck();
+  await checkDesk(teacher, "class-review");
+  await press(teacher, "Make the cards");
+  await press(teacher, "Print");
+  await teacher.waitForSelector("#desk-cards", { state: "attached" });
+  const names = await teacher.locator("#desk-cards p:last-of-type").allTextContents();
+  assert.deepEqual(names, ["Ann Lee", "Bob Rat", "Ann Lee 2"]);
+  cards = await teacher.locator("#desk-cards small").allTextContents();
+  await press(teacher, "Done");
+  await press(teacher, "Finish");
+});
+
+check("a pupil needs his card", async () => {
+  computer = await open(DESKTOP, "");
+  await computer.click("#account");
+  await waitDialogText(computer, "for invited guests");
+  await submit(computer, "#invite", cards[1]);
+  await signedInAs(computer, "Bob Rat");
+});
+
+check("the teacher blocks 10,000 words, and renames the pupil who has one", async () => {
+  await tab(teacher, "people");
+  await section(teacher, "Blocked words");
+  const words = [...Array.from({ length: 9999 }, (_, i) => `word${i}`), "rat"].join("\n");
+  await teacher.getByLabel("Words that names may not have").evaluate((field, text) => (field.value = text), words);
+  await press(teacher, "Save");
+  await waitVisible(teacher, "stay until you change them");
+  await checkDesk(teacher, "blocked-words");
+  await press(teacher, "Rename…", entry(teacher, "Bob Rat"));
+  await teacher.getByLabel("New name").fill("Robert");
+  await confirmStep(teacher);
+  await waitVisible(teacher, "No existing name");
+  await signedInAs(computer, "Robert");
+});
+
+check("a ban outlasts a sign-out on an open board, and the next pupil's card works", async () => {
+  await section(teacher, "Who may join");
+  await press(teacher, "Anybody");
+  await confirmStep(teacher);
+  await chosen("Anybody");
+  await adminApi("bans", "POST", { user: "Robert" });
+  await computer.reload();
+  await signedInAs(computer, "Robert");
+  await computer.click("#account");
+  await computer.click("#sign-out");
+  await computer.waitForSelector('#account[data-user=""]');
+  await computer.click("#account");
+  await submit(computer, "#name", "R4T");
+  await waitDialogText(computer, "has blocked a word");
+  await submit(computer, "#name", "Other");
+  await waitDialogText(computer, "A banned player has used this browser");
+  await followLink(computer, new URL(cards[0]).hash);
+  await signedInAs(computer, "Ann Lee");
+  await waitReady(computer);
+  ignoreFaults(/status of (403|422)/);
+});
