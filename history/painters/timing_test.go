@@ -2,6 +2,7 @@ package painters
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -38,12 +39,12 @@ func timingOf(e *historytest.Event, user board.UserID) timing.Comparison {
 
 func wantListed(e *historytest.Event, want string) {
 	e.T.Helper()
-	got := ""
+	var got strings.Builder
 	for _, p := range timingOf(e, "").Players {
-		got += fmt.Sprintf("%s:%d:%t ", p.User, p.Facts.Placements, p.Facts.Unusual)
+		fmt.Fprintf(&got, "%s:%d:%t ", p.User, p.Facts.Placements, p.Facts.Unusual)
 	}
-	if got != want {
-		e.T.Errorf("the list is %q, want %q", got, want)
+	if got.String() != want {
+		e.T.Errorf("the list is %q, want %q", &got, want)
 	}
 }
 
