@@ -9,8 +9,8 @@ import (
 
 // A scene that lacks its report, or that no real board allows, would make the desk's figures meaningless.
 func TestScenesAreReportedAndKeepTheirCooldown(t *testing.T) {
-	attacks := MisleadingAttacks()
-	for i, sc := range slices.Concat(attacks, FalseReports(), ReportsOfOnePlayer()) {
+	attacks := slices.Concat(MisleadingAttacks(), SecondHeldOutAttacks())
+	for i, sc := range slices.Concat(attacks, FalseReports(), HeldOutFalseReports(), ReportsOfOnePlayer()) {
 		for seed := uint64(1); seed <= 5; seed++ {
 			o := sc.Play(seed)
 			if o.Report == nil {
