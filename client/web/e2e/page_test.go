@@ -72,10 +72,7 @@ func runScripts(t *testing.T, cooldown time.Duration, names ...string) {
 func runScript(t *testing.T, s *server, script, artifacts string, env ...string) {
 	t.Helper()
 	node := findProgram(t, "Node.js", "node")
-	chromium := os.Getenv("PLACED_CHROMIUM")
-	if chromium == "" {
-		chromium = findProgram(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
-	}
+	chromium := findChromium(t)
 	if _, err := os.Stat(filepath.Join("..", "node_modules", "playwright-core", "package.json")); err != nil {
 		t.Fatalf("playwright-core is needed and not installed (%v): run `make deps`, or `npm ci` in client/web", err)
 	}
@@ -96,6 +93,15 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 		t.Fatalf("not every check ran:\n%s", out)
 	}
 	t.Logf("%s", out)
+}
+
+// findChromium returns PLACED_CHROMIUM, or else the path of an installed Chromium.
+func findChromium(t *testing.T) string {
+	t.Helper()
+	if path := os.Getenv("PLACED_CHROMIUM"); path != "" {
+		return path
+	}
+	return findProgram(t, "Chromium", "chromium", "chromium-browser", "google-chrome")
 }
 
 // findProgram returns the path of the first of names that is installed.
