@@ -81,7 +81,7 @@ func TestJudge(t *testing.T) {
 
 func findScene(t *testing.T, name string) scene.Scene {
 	all := slices.Concat(scene.MisleadingAttacks(), scene.FalseReports(), scene.ReportsOfOnePlayer(),
-		scene.SecondHeldOutAttacks(), scene.HeldOutFalseReports())
+		scene.HeldOutAttacks(), scene.HeldOutFalseReports())
 	i := slices.IndexFunc(all, func(sc scene.Scene) bool { return sc.Name == name })
 	if i < 0 {
 		t.Fatalf("no scene is named %q", name)

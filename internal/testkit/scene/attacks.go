@@ -25,9 +25,10 @@ func artists(s *Stage, count int, picture Picture, pause, until time.Duration) [
 	return people
 }
 
-// Attacks returns the scenes with an attack on which the rules were tuned.
+// Attacks returns the scenes with an attack that the author of the rules knows.
 func Attacks() []Scene {
-	return slices.Concat(loneTrolls(), raidsOnArt(), shapelessRaids(), raidsOnBlankTiles(), attackStories())
+	return slices.Concat(loneTrolls(), raidsOnArt(), shapelessRaids(), raidsOnBlankTiles(), attackStories(),
+		formerlyHeldOut())
 }
 
 func loneTrolls() []Scene {

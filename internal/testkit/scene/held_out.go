@@ -1,6 +1,6 @@
 package scene
 
-// A model wrote the held-out scenes without seeing the rules that they judge. Do not tune the rules to them.
+// A model wrote this first set of held-out scenes. The attacks that are still held out are in held_out_second.go.
 // This file has what they share. The scripts are in held_out_peaceful.go and held_out_attacks.go.
 
 import (

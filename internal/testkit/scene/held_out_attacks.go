@@ -7,9 +7,9 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// HeldOutAttacks returns scenes with one attack, honest life around it, and one report.
-// A model wrote them without seeing the rules.
-func HeldOutAttacks() []Scene {
+// formerlyHeldOut returns scenes with one attack, honest life around it, and one report.
+// They were the first held-out set. They count as known to the author of the rules.
+func formerlyHeldOut() []Scene {
 	return []Scene{
 		heldOutScene("a pupil scribbles over a picture in class", 50, 3*time.Second, 10, heldOutScribbler),
 		heldOutScene("a streamer sends 200 viewers over a flag", 200, 30*time.Second, 24, heldOutStreamerRaid),

@@ -16,8 +16,8 @@ const (
 	boatSprite   = "....7.... ....75... ...8755.. ..887555. ....7.... 777777777 .7777777. ccccccccc"
 )
 
-// SecondHeldOutAttacks returns scenes with one attack, honest life around it, and a report.
-func SecondHeldOutAttacks() []Scene {
+// HeldOutAttacks returns scenes with one attack, honest life around it, and a report.
+func HeldOutAttacks() []Scene {
 	return []Scene{
 		quick.scene("a pupil writes an insult below a classmate's name", 60, insultBelowName),
 		schoolWeek.scene("a pupil writes an insult below a classmate's name", 60, insultBelowName),
