@@ -33,6 +33,7 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   await teacher.getByRole("checkbox", { name: "Absent today" }).uncheck();
   await checkDesk(teacher, "class-review");
   await press(teacher, "Make the cards");
+  await waitVisible(teacher, "works only on this computer", ".desk-step");
   await press(teacher, "Print");
   await teacher.waitForSelector("#desk-cards", { state: "attached" });
   const names = await teacher.locator("#desk-cards p:last-of-type").allTextContents();

@@ -3,7 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import type { Invite, ListedGuest } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
-import { printCards } from "./links.ts";
+import { localWarning, printCards, shareable } from "./links.ts";
 import { field, hint, item, list, tickItem } from "./widgets.ts";
 
 /** The form into which the host pastes the list. */
@@ -44,7 +44,7 @@ function offerCards(desk: Desk, invites: readonly Invite[]): void {
   const print = desk.button(t("desk.print"), () => printCards(desk, invites), "main");
   desk.openStep({
     title: t("desk.did.invite", { target: invites.length }),
-    body: [h("p", {}, t("desk.guestList.cards")), print],
+    body: [h("p", {}, t("desk.guestList.cards")), localWarning(shareable(desk)), print],
     closeLabel: t("desk.finished"),
   });
 }

@@ -28,7 +28,7 @@ const portOf = ({ port, protocol }: URL) => port || (protocol === "https:" ? "44
  * Returns a link as other devices can open it. The host's choice counts while the machine has that address. Otherwise the address of this
  * page is known to work, unless it is a local one.
  */
-function shareable(desk: Desk, link = ""): string {
+export function shareable(desk: Desk, link = ""): string {
   const here = location.origin + location.pathname;
   const chosen = desk.server.summary.addresses?.find((a) => a.url === chosenUrl);
   const address = new URL(chosen?.url ?? ((isLocal(here) && desk.server.summary.url) || here));
@@ -37,6 +37,11 @@ function shareable(desk: Desk, link = ""): string {
 }
 
 const drawCode = (link: string) => retryOn("rate", () => qrCode(link, t("desk.qr"), "desk-qr"));
+
+/** Warns if other devices cannot open a link. */
+export function localWarning(link: string): Child {
+  return isLocal(link) ? warning(t("desk.localOnly"), h("code", {}, `--listen :${portOf(new URL(link))}`)) : "";
+}
 
 /** Shows a link with a button that copies it, and a warning if other devices cannot open it. */
 function linkField(desk: Desk, label: string, link: string): Child[] {
@@ -47,7 +52,7 @@ function linkField(desk: Desk, label: string, link: string): Child[] {
     if (document.execCommand("copy")) desk.showNotice("good", t("desk.copied"));
   };
   return [
-    isLocal(link) ? warning(t("desk.localOnly"), h("code", {}, `--listen :${portOf(new URL(link))}`)) : "",
+    localWarning(link),
     h("div", { class: "desk-inline desk-link" }, field(label, text), desk.button(t("desk.copy"), copy)),
   ];
 }
