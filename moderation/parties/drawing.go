@@ -19,6 +19,7 @@ type drawing struct {
 	covered  map[*drawing]int     // counts the marks of other drawings that it has painted over
 	restored map[*drawing]int     // counts the marks of other drawings that it has brought back
 	inLine   int                  // counts the marks that are part of a line or an area
+	repairs  int                  // counts the marks whose tile has had that colour before
 	ground   *drawing             // the drawing that was first on most of its tiles, or nil
 }
 
@@ -49,6 +50,9 @@ func (d *drawing) add(m *mark) {
 	d.rect = d.rect.Union(rectOf(m.Tile))
 	d.colours[m.Colour] = true
 	d.people[m.User]++
+	if m.origin != m {
+		d.repairs++
+	}
 	if m.isInLine {
 		d.inLine++
 	}
@@ -82,6 +86,12 @@ func groundOf(d *drawing) *drawing {
 // covers reports whether a drawing has painted over more than stray tiles of another.
 func (d *drawing) covers(other *drawing) bool {
 	return strayOneIn*d.covered[other] > min(len(d.marks), len(other.marks))
+}
+
+// isAtWar reports whether a drawing is by a crowd that mostly repairs it.
+func (d *drawing) isAtWar() bool {
+	const crowdMin = 5
+	return len(d.people) >= crowdMin && 2*d.repairs > len(d.marks)
 }
 
 // defends reports whether most of a drawing's marks, and more than a few, restore the tiles of another.

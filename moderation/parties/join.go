@@ -33,7 +33,8 @@ func join(groups [][]*mark, marks []*mark, spot Spot) []*drawing {
 	}
 	joinIf(measure(marks), areBySamePeople)
 	joinIf(measure(marks), func(a, b *drawing) bool { return areOneTeam(a, b) || a.defends(b) || b.defends(a) })
-	joinIf(measure(marks), func(a, b *drawing) bool {
+	// In a war of many sides, all begin together and paint among each other. That makes them no allies.
+	joinIf(slices.DeleteFunc(measure(marks), (*drawing).isAtWar), func(a, b *drawing) bool {
 		return areOnSameGround(a, b, turnMs) || areOneWave(a, b, turnMs) || areManyNames(a, b, spot)
 	})
 	for _, d := range measure(marks) {

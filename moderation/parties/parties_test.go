@@ -2,6 +2,7 @@ package parties
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -126,6 +127,28 @@ func TestPassersByAreNoPartOfADrawing(t *testing.T) {
 	for _, c := range Split(spot)[0].Changes {
 		if !slices.ContainsFunc(spot.Changes[150:], func(drawn board.TileChange) bool { return drawn.User == c.User }) {
 			t.Fatalf("%s is in the party", c.User)
+		}
+	}
+}
+
+// Where many teams fight, each in colours of its own, a ban of one must not hit another.
+func TestTheSidesOfALargeWarStayApart(t *testing.T) {
+	const teams = 20
+	random := rand.New(rand.NewPCG(1, 1))
+	spot := play(func(c *canvas) {
+		for range 60_000 {
+			team := random.IntN(teams)
+			x, y := 60+team%5*12+random.IntN(30), 65+team/5*12+random.IntN(30)
+			c.put(fmt.Sprint("team ", team, ": "), random.IntN(15), x, y, 3*team+y/10%3)
+		}
+		c.Lead = c.shown[board.Point{X: 100, Y: 100}]
+	}, 800)
+	teamOf := spot.Networks
+	spot.Networks = nil
+	for i, party := range Split(spot) {
+		isOther := func(c board.TileChange) bool { return teamOf[c.User] != teamOf[party.Changes[0].User] }
+		if slices.ContainsFunc(party.Changes, isOther) {
+			t.Errorf("party %d has several teams", i)
 		}
 	}
 }
