@@ -84,7 +84,7 @@ func NewGroup(log *slog.Logger, metrics prometheus.Registerer) *Group {
 
 // Start runs a worker on its own goroutine. stop ends the worker and waits for it. It may be called more than once.
 func (g *Group) Start(w Worker) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), nameKey{}, w.Name))
 	var done sync.WaitGroup
 	r := &running{Worker: w, stop: func() {
 		cancel()
@@ -97,6 +97,14 @@ func (g *Group) Start(w Worker) (stop func()) {
 	defer g.mu.Unlock()
 	g.started = append(g.started, r)
 	return r.stop
+}
+
+type nameKey struct{}
+
+// Name returns the name of the worker whose round has this context, or "".
+func Name(ctx context.Context) string {
+	name, _ := ctx.Value(nameKey{}).(string)
+	return name
 }
 
 // StartAll is Start for several workers. stop ends the last one first.

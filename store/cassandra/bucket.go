@@ -81,7 +81,9 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, key ...any) (h store.Head, err error) {
 	var version int64
 	var rest []byte
-	err = s.request(ctx, opHead, "head of "+p.String(), func() error { return s.readSerial(ctx, stmt, key...).Scan(&version, &rest) })
+	err = s.request(ctx, requestKind{opHead, p.Class}, "head of "+p.String(), func() error {
+		return s.readSerial(ctx, stmt, key...).Scan(&version, &rest)
+	})
 	if errors.Is(err, store.ErrNotFound) {
 		return store.Head{}, nil
 	}

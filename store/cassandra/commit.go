@@ -55,7 +55,7 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	}
 	start := time.Now()
 	applied, err := s.send(s.batch(ctx, c, version-1), make([]any, notAppliedColumns(p))...) // nil skips a column
-	s.metrics.observeCAS(ctx, opCommit, start, applied, err)
+	s.metrics.observeCAS(ctx, requestKind{opCommit, p.Class}, start, applied, err)
 	s.recordCommit(ctx, err)
 	if err != nil {
 		return store.Result{}, err

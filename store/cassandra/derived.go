@@ -34,7 +34,7 @@ const (
 func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 	start := time.Now()
 	err := s.query(ctx, blockInsert, boardID, int(b)).Exec()
-	s.metrics.observe(ctx, opTouchBlock, start, err)
+	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
 	if err != nil { // the commit is not even sent
 		s.recordCommit(ctx, err)
 	}
@@ -45,14 +45,14 @@ func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 func (s *Store) markHasCommits(ctx context.Context, b board.BlockID) {
 	start := time.Now()
 	err := s.query(ctx, blockSeen, boardID, int(b)).Exec()
-	s.metrics.observe(ctx, opTouchBlock, start, err)
+	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
 }
 
 // Blocks implements store.Store. It reads the head of each listed block that is not marked as seen, because its first
 // commit may have failed.
 func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	var blocks, unconfirmed []board.BlockID
-	err := s.request(ctx, opBlocks, "list the blocks", func() error {
+	err := s.request(ctx, requestKind{opBlocks, store.ClassBlock}, "list the blocks", func() error {
 		it := s.query(ctx, blockList, boardID).Iter()
 		block, seen := 0, false
 		for ; it.Scan(&block, &seen); seen = false {
@@ -93,7 +93,7 @@ func (s *Store) slots(ctx context.Context, b board.BlockID) ([]slot, error) {
 	for i := range slots {
 		slots[i].index = i
 	}
-	err := s.request(ctx, opSnapshots, "list the snapshots of "+store.Block(b).String(), func() error {
+	err := s.request(ctx, requestKind{opSnapshots, store.ClassBlock}, "list the snapshots of "+store.Block(b).String(), func() error {
 		it := s.query(ctx, snapshotSlotList, int(b)).Iter()
 		index, version := 0, int64(0)
 		for it.Scan(&index, &version) {
@@ -126,7 +126,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if snap.Version < target.version {
 		return nil
 	}
-	return s.request(ctx, opPutSnapshot, "write a snapshot of "+store.Block(b).String(), func() error {
+	return s.request(ctx, requestKind{opPutSnapshot, store.ClassBlock}, "write a snapshot of "+store.Block(b).String(), func() error {
 		return s.query(ctx, snapshotWrite, int(b), target.index, int64(snap.Version), encodeSnapshot(&snap)).Exec()
 	})
 }
@@ -144,7 +144,7 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64
 		}
 		var v int64
 		var data []byte
-		err := s.request(ctx, opSnapshot, "snapshot of "+store.Block(b).String(), func() error {
+		err := s.request(ctx, requestKind{opSnapshot, store.ClassBlock}, "snapshot of "+store.Block(b).String(), func() error {
 			return s.query(ctx, snapshotRead, int(b), sl.index).Scan(&v, &data)
 		})
 		if err != nil && !errors.Is(err, store.ErrNotFound) {

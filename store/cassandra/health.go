@@ -141,7 +141,7 @@ func (s *Store) probe(ctx context.Context) error {
 	start := time.Now()
 	format := 0 // stays 0 if there is no board yet
 	_, err := s.send(b, nil, &format)
-	s.metrics.observe(ctx, opMeta, start, err)
+	s.metrics.observe(ctx, requestKind{op: opMeta}, start, err)
 	if err == nil && format != 0 && !knownFormat(format) {
 		err = s.formatError(format)
 		s.health.markUnusable(err)

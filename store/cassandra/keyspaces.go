@@ -28,7 +28,7 @@ type OtherBoard struct {
 // OtherBoards returns the boards in the other keyspaces, sorted by keyspace. It reads one row of each.
 func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) {
 	var keyspaces []string
-	err := s.request(ctx, opMeta, "list the keyspaces", func() error {
+	err := s.request(ctx, requestKind{op: opMeta}, "list the keyspaces", func() error {
 		rows := s.query(ctx, boardTables).Consistency(gocql.One).Iter()
 		for name := ""; rows.Scan(&name); {
 			if name != s.keyspace && keyspaceName.MatchString(name) {
@@ -53,7 +53,7 @@ func (s *Store) readOtherBoard(ctx context.Context, keyspace string) OtherBoard 
 	b := OtherBoard{Keyspace: keyspace}
 	var epoch int64
 	stmt := strings.Replace(boardIdentity, "KEYSPACE", keyspace, 1)
-	b.Err = s.request(ctx, opMeta, "read the board's description", func() error {
+	b.Err = s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
 		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs)
 	})
 	b.Epoch = uint64(epoch)

@@ -60,7 +60,7 @@ func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgr
 		m.Format = store.FormatUpgraded
 	}
 	var applied bool
-	err := s.request(ctx, opCreate, "finish the restore", func() (err error) {
+	err := s.request(ctx, requestKind{op: opCreate}, "finish the restore", func() (err error) {
 		applied, err = s.query(ctx, boardPublish, m.Format, int64(m.Epoch), m.Shards, s.dataCentre, m.CreatedAtMs, s.serial.String(),
 			boardID, formatRestoring, int64(id)).MapScanCAS(map[string]any{})
 		return err
@@ -76,7 +76,7 @@ func (s *Store) Load(ctx context.Context, part *store.Part) error {
 	p := part.Partition
 	opensBlock := p.Class == store.ClassBlock && part.Head.Version == uint64(len(part.Rows))
 	var applied bool
-	err := s.request(ctx, opCommit, "load "+p.String(), func() (err error) {
+	err := s.request(ctx, requestKind{opCommit, p.Class}, "load "+p.String(), func() (err error) {
 		if opensBlock {
 			err = s.registerBlock(ctx, board.BlockID(p.Index))
 		}

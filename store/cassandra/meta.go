@@ -36,7 +36,7 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 func (s *Store) readMeta(ctx context.Context) (store.Meta, error) {
 	var m store.Meta
 	var epoch int64
-	err := s.request(ctx, opMeta, "read the board's description", func() error {
+	err := s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
 		return s.readSerial(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
 	})
 	m.Epoch = uint64(epoch)
@@ -66,7 +66,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	defer s.writes.release()
 	start := time.Now()
 	applied, err := s.insertBoard(ctx, m)
-	s.metrics.observeCAS(ctx, opCreate, start, applied, err)
+	s.metrics.observeCAS(ctx, requestKind{op: opCreate}, start, applied, err)
 	s.recordCommit(ctx, err)
 	if err == nil && applied {
 		return nil

@@ -49,15 +49,21 @@ var (
 // metrics counts the requests to Cassandra.
 type metrics struct {
 	requests *prometheus.CounterVec
+	purposes *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
 }
 
-// newMetrics creates all series up front, so that they are exported as 0. r may be nil.
+// newMetrics creates the series up front, so that they are exported as 0. Only a purpose appears with its first request.
+// r may be nil.
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "placed_cassandra_requests_total", Help: "Requests to Cassandra, by operation and outcome.",
 		}, []string{"op", "outcome"}),
+		purposes: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "placed_cassandra_requests_by_purpose_total",
+			Help: "Requests to Cassandra, by the worker that made them or else by their kind of data.",
+		}, []string{"purpose", "op"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "placed_cassandra_request_duration_seconds", Help: "Duration of requests to Cassandra, including failed ones.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14),
@@ -73,8 +79,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			m.requests.WithLabelValues(op, outcome)
 		}
 	}
+	m.purposes.WithLabelValues(purposeHealth, opMeta)
 	if r != nil {
-		r.MustRegister(m.requests, m.seconds)
+		r.MustRegister(m.requests, m.purposes, m.seconds)
 	}
 	return m
 }
@@ -83,22 +90,23 @@ func newMetrics(r prometheus.Registerer) *metrics {
 func RegisterMetrics(r prometheus.Registerer) { newMetrics(r) }
 
 // observe records a request that reads, or that writes without a condition.
-func (m *metrics) observe(ctx context.Context, op string, start time.Time, err error) {
-	m.record(op, start, outcomeOf(ctx, err, outcomeOK))
+func (m *metrics) observe(ctx context.Context, kind requestKind, start time.Time, err error) {
+	m.record(ctx, kind, start, outcomeOf(ctx, err, outcomeOK))
 }
 
 // observeCAS records a conditional write.
-func (m *metrics) observeCAS(ctx context.Context, op string, start time.Time, applied bool, err error) {
+func (m *metrics) observeCAS(ctx context.Context, kind requestKind, start time.Time, applied bool, err error) {
 	outcome := outcomeRefused
 	if applied {
 		outcome = outcomeApplied
 	}
-	m.record(op, start, outcomeOf(ctx, err, outcome))
+	m.record(ctx, kind, start, outcomeOf(ctx, err, outcome))
 }
 
-func (m *metrics) record(op string, start time.Time, outcome string) {
-	m.requests.WithLabelValues(op, outcome).Inc()
-	m.seconds.WithLabelValues(op).Observe(time.Since(start).Seconds())
+func (m *metrics) record(ctx context.Context, kind requestKind, start time.Time, outcome string) {
+	m.requests.WithLabelValues(kind.op, outcome).Inc()
+	m.purposes.WithLabelValues(kind.purpose(ctx), kind.op).Inc()
+	m.seconds.WithLabelValues(kind.op).Observe(time.Since(start).Seconds())
 }
 
 // outcomeOf returns the outcome label of a request.

@@ -107,11 +107,11 @@ func (s *Store) checkBoard(ctx context.Context) error {
 // an older version of placed, which did not store it, the first node to connect sets it.
 func (s *Store) checkSerial(ctx context.Context) error {
 	var found *string
-	err := s.request(ctx, opMeta, "read the board's serial consistency", func() error {
+	err := s.request(ctx, requestKind{op: opMeta}, "read the board's serial consistency", func() error {
 		return s.readSerial(ctx, serialRead, boardID).Scan(&found)
 	})
 	if err == nil && found == nil {
-		err = s.request(ctx, opMeta, "note the board's serial consistency", func() error {
+		err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
 			var format int
 			_, err := s.query(ctx, serialWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
 			return err

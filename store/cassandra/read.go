@@ -40,7 +40,7 @@ func (s *Store) row(ctx context.Context, level gocql.Consistency, p store.Partit
 		return nil, fmt.Errorf("cassandra: row of %s: %w", p, store.ErrInvalid)
 	}
 	var value []byte
-	err := s.request(ctx, opRow, "row of "+p.String(), func() error {
+	err := s.request(ctx, requestKind{opRow, p.Class}, "row of "+p.String(), func() error {
 		return s.query(ctx, shardRow, int(p.Index), key).Consistency(level).Scan(&value)
 	})
 	return value, err
@@ -73,7 +73,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 }
 
 func (s *Store) shardPage(ctx context.Context, p store.Partition, after string) (page []store.Row, err error) {
-	err = s.request(ctx, opRows, "rows of "+p.String(), func() error {
+	err = s.request(ctx, requestKind{opRows, p.Class}, "rows of "+p.String(), func() error {
 		it := s.readSerial(ctx, shardPage, int(p.Index), after, shardPageRows).Iter()
 		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
 			page = append(page, r)
@@ -150,7 +150,7 @@ func (s *Store) journalPage(ctx context.Context, p store.Partition, first, last 
 // readEntries makes one request for the entries first to last. It stops at the first one that is missing.
 func (s *Store) readEntries(ctx context.Context, level gocql.Consistency, p store.Partition, first, last uint64) ([]store.JournalEntry, error) {
 	var page []store.JournalEntry
-	err := s.request(ctx, opJournal, "journal of "+p.String(), func() error {
+	err := s.request(ctx, requestKind{opJournal, p.Class}, "journal of "+p.String(), func() error {
 		query := s.query(ctx, journalPage, p.String(), s.bucket(first), int64(first), int64(last))
 		it := query.Consistency(level).PageSize(journalPageRows + 1).Iter() // a full page would make the driver ask for another
 		for e := (store.JournalEntry{}); it.Scan(&e.Version, &e.Value) && e.Version == first+uint64(len(page)); e.Value = nil {

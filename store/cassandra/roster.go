@@ -24,7 +24,7 @@ var rosterSeparator = []byte("\n")
 func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte) error {
 	slot := int32(crc32.Checksum([]byte(address), castagnoli))
 	data := slices.Concat([]byte(address), rosterSeparator, entry)
-	return s.request(ctx, opRoster, "write to the roster", func() error {
+	return s.request(ctx, requestKind{op: opRoster}, "write to the roster", func() error {
 		return s.query(ctx, rosterWrite, data, rosterBlock, slot).Exec()
 	})
 }
@@ -32,7 +32,7 @@ func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte
 // RosterEntries implements store.Roster.
 func (s *Store) RosterEntries(ctx context.Context) (entries map[string][]byte, nowMs int64, err error) {
 	entries = map[string][]byte{}
-	err = s.request(ctx, opRoster, "read the roster", func() error {
+	err = s.request(ctx, requestKind{op: opRoster}, "read the roster", func() error {
 		rows := s.query(ctx, rosterRead, rosterBlock).Consistency(s.quorum()).Iter()
 		var data []byte
 		for rows.Scan(&data, &nowMs) {

@@ -144,13 +144,13 @@ func (s *Store) Capabilities() store.Capabilities {
 }
 
 // request runs one read or unconditional write, with a limit on concurrency and a metric. Close waits for it.
-func (s *Store) request(ctx context.Context, op, what string, f func() error) error {
+func (s *Store) request(ctx context.Context, kind requestKind, what string, f func() error) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
 	defer s.end()
 	limit := s.reads
-	switch op {
+	switch kind.op {
 	case opRow:
 		limit = s.rowReads
 	case opJournal, opRows:
@@ -162,7 +162,7 @@ func (s *Store) request(ctx context.Context, op, what string, f func() error) er
 	defer limit.release()
 	start := time.Now()
 	err := f()
-	s.metrics.observe(ctx, op, start, err)
+	s.metrics.observe(ctx, kind, start, err)
 	if errors.Is(err, gocql.ErrNotFound) {
 		return fmt.Errorf("cassandra: %s: %w", what, store.ErrNotFound)
 	}
