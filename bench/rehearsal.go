@@ -35,11 +35,23 @@ type rehearsalCommand struct {
 	Viewers     int           `help:"Websockets that watch the whole board." default:"2000"`
 	Duration    time.Duration `help:"How long people place (default: 5m)."`
 	MemoryMiB   int64         `name:"memory-mib" help:"The memory that the node may use, in MiB." default:"2048"`
-	Parts       []string      `help:"What happens beside the placements, of ${enum}." enum:"none,newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill,film" default:"newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill"`
+	Parts       []string      `help:"What happens beside the placements, of ${enum} (default: all but film; resize only with several nodes)." enum:"none,newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill,resize,film"`
 	Board       string        `help:"Keep the painted board in this folder. Later runs start from a copy of it." placeholder:"DIR"`
 	NodeCores   int           `help:"Pin the node to this many cores (default: all). Only on Linux."`
 	NodeProfile string        `help:"Write the node's processor profile to this file, for go tool pprof." placeholder:"FILE"`
 	NodeFlags   []string      `help:"Further flags of the node, separated by spaces." sep:" " placeholder:"FLAGS"`
+}
+
+// parts returns the parts that were given, or else the default ones.
+func (c *rehearsalCommand) parts() []string {
+	if c.Parts != nil {
+		return c.Parts
+	}
+	parts := strings.Fields("newcomers viewers groups rankings cards slider stream moderator kill")
+	if c.Nodes > 1 {
+		parts = append(parts, string(rehearsal.Resize))
+	}
+	return parts
 }
 
 // config fills in the numbers that were not given.
@@ -60,7 +72,7 @@ func (c *rehearsalCommand) config() rehearsal.Config {
 		Duration:   cmp.Or(c.Duration, duration), Newcomers: c.Newcomers, Viewers: c.Viewers,
 		MemoryMax: c.MemoryMiB << 20, ProfileFile: c.NodeProfile, SinkArgs: sinkArgs,
 	}
-	for _, part := range c.Parts {
+	for _, part := range c.parts() {
 		config.Parts = append(config.Parts, rehearsal.Part(part))
 	}
 	return config
@@ -76,7 +88,7 @@ func (c *rehearsalCommand) Run(ctx context.Context, out *output) error {
 	}
 	out.results, config.Logf = c.Results, out.logf
 	report := out.start(fmt.Sprintf("board %[1]dx%[1]d with %d placements by %d players; %g placements a second for %v; with %s",
-		config.Side, config.Placements, config.Players, config.Rate, config.Duration, strings.Join(c.Parts, ", ")))
+		config.Side, config.Placements, config.Players, config.Rate, config.Duration, strings.Join(c.parts(), ", ")))
 	if err := rehearsal.Run(ctx, config, report); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testcache"
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testprocess"
@@ -30,26 +31,13 @@ func startHAProxy(t *testing.T, certificate string, servers []string) (address s
 	if certificate != "" {
 		bind += " ssl crt " + certificate
 	}
-	var list strings.Builder
-	for i, server := range servers {
-		fmt.Fprintf(&list, "\tserver node%d %s\n", i+1, server)
+	args, err := testcache.HAProxy(testcache.BalancerOptions{
+		Config: readFile(t, "../docs/proxy/haproxy.cfg"), Dir: t.TempDir(), Bind: bind, Nodes: servers, Connections: 400,
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	config := readFile(t, "../docs/proxy/haproxy.cfg")
-	for _, change := range [][2]string{
-		{"\tuser haproxy\n\tgroup haproxy\n", ""},
-		{"log /dev/log", "log stderr"},
-		{"maxconn 100000", "maxconn 400"},
-		{":443 ssl crt /etc/ssl/placed/board.pem", bind},
-		{"\tserver node1 10.0.0.1:8080\n\tserver node2 10.0.0.2:8080\n\tserver node3 10.0.0.3:8080\n", list.String()},
-	} {
-		if !strings.Contains(config, change[0]) {
-			t.Fatalf("haproxy.cfg lacks %q", change[0])
-		}
-		config = strings.ReplaceAll(config, change[0], change[1])
-	}
-	file := filepath.Join(t.TempDir(), "haproxy.cfg")
-	writeFile(t, file, config)
-	return address, startProgram(t, "haproxy", "-db", "-f", file)
+	return address, startProgram(t, "haproxy", args...)
 }
 
 // TestHAProxy checks that websockets and the event stream pass, that a client cannot choose its address, and that a

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"net/http"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -24,13 +21,10 @@ const (
 )
 
 const (
-	sliderVisitors = 20
-	sliderStops    = 240             // the most moments that the page's slider offers
-	sliderPause    = 3 * time.Second // the average time that a visitor looks at a past board
-	listeners      = 3               // of the event stream
-	groupsMax      = 20
-	templateSide   = 50
-	moveEvery      = 10 * time.Second // an editor moves a template
+	listeners    = 3 // of the event stream
+	groupsMax    = 20
+	templateSide = 50
+	moveEvery    = 10 * time.Second // an editor moves a template
 )
 
 // Names of requests that the report treats specially. The last three are only timed, and cannot fail.
@@ -66,44 +60,6 @@ func (r *run) openCards(ctx context.Context) error {
 		_, err := api.Tile(ctx, at.X, at.Y)
 		return err
 	})
-}
-
-// moveSliders lets visitors jump to one moment of the past after the other.
-func (r *run) moveSliders(ctx context.Context) error {
-	var visitors sync.WaitGroup
-	defer visitors.Wait()
-	for visitor := range sliderVisitors {
-		visitors.Go(func() {
-			pause := min(sliderPause, r.Duration/2)
-			for sleep(ctx, rand.N(2*pause)) == nil && time.Since(r.start) < r.Duration {
-				firstMs := r.history.AtMs(0)
-				atMs := firstMs + (r.history.EndMs-firstMs)*rand.N[int64](sliderStops)/sliderStops
-				_ = r.timed(pastRequest, func() error { return r.fetchPast(ctx, visitor, atMs) })
-			}
-		})
-	}
-	return nil
-}
-
-// fetchPast downloads a past board. It does not unpack it, because that would take processor time from the node.
-func (r *run) fetchPast(ctx context.Context, visitor int, atMs int64) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	url := fmt.Sprintf("%s/api/v1/past/%s/board?at_ms=%d", r.node.URL, r.config.Epoch, atMs/1000*1000)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Accept-Encoding", "gzip")
-	response, err := r.players.visitor(visitor).HTTPClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode == http.StatusOK {
-		return err
-	}
-	return errors.New(response.Status)
 }
 
 // listenToStream follows the event stream until the rehearsal's end.

@@ -40,6 +40,9 @@ func (r *run) openBoard(ctx context.Context) (closeBoard func() error, err error
 		if r.players != nil {
 			r.players.placements.closeIdle()
 		}
+		if r.balancer != nil {
+			r.balancer.Close()
+		}
 		if r.node == nil {
 			return os.RemoveAll(dir)
 		}
@@ -123,7 +126,7 @@ func (r *run) paintBoard(ctx context.Context) (*paintedBoard, error) {
 }
 
 func (r *run) location() fill.Location {
-	if r.Node.Store == "cassandra" {
+	if r.onCassandra() {
 		return fill.Location{Hosts: r.Node.CassandraHosts, Keyspace: r.Node.Keyspace}
 	}
 	return fill.Location{DataDir: r.Node.DataDir}

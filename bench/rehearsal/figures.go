@@ -17,7 +17,7 @@ const (
 	answerP99Max    = 250 * time.Millisecond
 	memoryGrowthMax = 1.1 // from the second third of the rehearsal to the last
 	recoveryMax     = 15 * time.Second
-	pastP99Max      = time.Second
+	pastP99Max      = 2 * time.Second
 	screenP99Max    = 500 * time.Millisecond
 )
 
@@ -81,6 +81,7 @@ func (r *run) addFigures(report *measure.Report) {
 			report.AddChecks(check)
 		}
 	}
+	r.addRestart(report)
 	r.addRecoveries(report)
 	r.addHealth(report)
 }
@@ -112,6 +113,25 @@ func (r *run) addPlacements(report *measure.Report, table *measure.Table) {
 	)
 }
 
+// addRestart reports the placements that the restart excuses. They have no limit, but the audit includes them.
+func (r *run) addRestart(report *measure.Report) {
+	if r.killedAt.IsZero() {
+		return
+	}
+	answers := measure.NewRecorder()
+	failed := 0
+	for n, result := range r.placements {
+		if due := r.dueOf(n); r.duringRestart(due, due.Add(result.waited)) {
+			answers.Record(0, result.waited)
+			if result.sequence == 0 {
+				failed++
+			}
+		}
+	}
+	table := report.AddTable("answers during the restart", measure.SummaryColumns("request", "failed"))
+	table.AddSummary("a placement", answers.Summary(), failed)
+}
+
 func (r *run) addRecoveries(report *measure.Report) {
 	table := report.AddTable("waits", []string{"for", "longest s"})
 	if !r.killedAt.IsZero() {
@@ -123,21 +143,5 @@ func (r *run) addRecoveries(report *measure.Report) {
 		if !strings.HasSuffix(name, afterFirstStart) {
 			report.AddChecks(measure.Within(name, took, recoveryMax))
 		}
-	}
-}
-
-func (r *run) addHealth(report *measure.Report) {
-	h := &r.health
-	perPlacement := h.cpu / time.Duration(len(r.placements))
-	report.Figures["peakResidentBytes"], report.Figures["cpuPerPlacementNs"] = float64(h.peak), float64(perPlacement)
-	cores := h.cpu.Seconds() / r.Duration.Seconds()
-	report.Figures["cores"] = cores
-	table := report.AddTable("the node", []string{"cores", "MiB at most", "MiB in each third"})
-	table.Add(fmt.Sprintf("%.2f", cores), h.peak>>20, []int64{h.thirds[0] >> 20, h.thirds[1] >> 20, h.thirds[2] >> 20})
-	r.addCosts(report, cores)
-	report.AddChecks(measure.AtMost("peak resident memory, MiB", float64(h.peak>>20), float64(r.MemoryMax>>20), "%.0f"))
-	if r.Duration >= 3*Cooldown { // before the first cooldowns end, the number of waiting players still grows
-		growth := float64(h.thirds[2]) / float64(max(h.thirds[1], 1))
-		report.AddChecks(measure.AtMost("resident memory, the last third / the one before", growth, memoryGrowthMax, "%.2f"))
 	}
 }

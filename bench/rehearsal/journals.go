@@ -46,6 +46,9 @@ func (r *run) checkJournals(ctx context.Context, report *measure.Report) error {
 
 // checkStored checks that a placement in the journals was planned, and is where its answer said.
 func (a *audit) checkStored(p *board.Placement) {
+	if p.Nonce == warmUpNonce {
+		return
+	}
 	if p.Nonce < 1 || p.Nonce > uint64(len(a.placements)) {
 		a.extra.add("%s placed a tile at %v that was not planned", p.User, p.Point())
 		return

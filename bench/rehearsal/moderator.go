@@ -78,16 +78,20 @@ func (r *run) remove(ctx context.Context, troll int) error {
 	return err
 }
 
-// killOnce kills the node, and starts it again at once.
+// killOnce kills a node, and starts it again at once.
 func (r *run) killOnce(ctx context.Context) error {
-	if err := measure.TimerWait(ctx, r.start.Add(time.Duration(killAfter*float64(r.Duration)))); err != nil {
+	if err := measure.TimerWait(ctx, r.start.Add(r.share(killAfter))); err != nil {
+		return err
+	}
+	node := r.nodeToKill(ctx)
+	if err := r.health.countRequests(ctx, afterPlay, node); err != nil { // the next process counts from 0
 		return err
 	}
 	killedAt := time.Now()
 	r.mu.Lock()
 	r.killedAt = killedAt
 	r.mu.Unlock()
-	if err := r.health.restart(ctx, r.node); err != nil {
+	if err := r.health.restart(ctx, node); err != nil {
 		return fmt.Errorf("restart the node: %w", err)
 	}
 	r.mu.Lock()
@@ -120,7 +124,7 @@ func (r *run) hasRankings(ctx context.Context) bool {
 // await records how long rankings and a past board take to come back, as far as the rehearsal uses them.
 func (r *run) await(ctx context.Context, after string, since time.Time, rankingsReady func(context.Context) bool) error {
 	lateMs := r.history.EndMs - rand.N(fill.BusiestEvery).Milliseconds() // no cache has this moment
-	pastReady := func(ctx context.Context) bool { return r.fetchPast(ctx, 0, lateMs) == nil }
+	pastReady := func(ctx context.Context) bool { return r.fetchPast(ctx, r.players.url, 0, lateMs) == nil }
 	limited, cancel := context.WithTimeout(ctx, awaitTimeout)
 	defer cancel()
 	var both errgroup.Group

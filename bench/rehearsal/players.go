@@ -40,6 +40,13 @@ func newPlayers(url string) *players {
 	}
 }
 
+// at returns the same players, who send their requests to another URL.
+func (p *players) at(url string) *players {
+	moved := newPlayers(url)
+	moved.namedTokens = p.namedTokens
+	return moved
+}
+
 // token returns a player's token. Signing it here spares the node millions of sign-ins, which happened before the rehearsal.
 func (p *players) token(player int) string {
 	if player < len(p.namedTokens) {

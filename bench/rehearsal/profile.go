@@ -13,7 +13,9 @@ import (
 
 	"github.com/google/pprof/profile"
 
+	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/client"
 )
 
 // profileLength is the length of each processor profile of the node. A kill loses the one that is running.
@@ -89,6 +91,11 @@ var costs = []cost{
 		others:  []string{`postPlacement`, `serveWS`},
 	},
 	{
+		name:    "messages between nodes",
+		current: []string{`placed/cluster\.`},
+		others:  []string{`grpc`, `memberlist`, `protoactor-go/remote`},
+	},
+	{
 		name:   "HTTP itself",
 		others: []string{`^net/http\.`},
 	},
@@ -106,8 +113,13 @@ var costs = []cost{
 	},
 }
 
-// profileNode collects the node's processor profiles until the rehearsal's end. It skips those that fail, as during the restart.
-func (r *run) profileNode(ctx context.Context) error {
+// profileNode collects a node's processor profiles until the rehearsal's end.
+// It skips those that fail, as during the restart.
+func (r *run) profileNode(ctx context.Context, node *target.Node) error {
+	admin, err := node.Admin()
+	if err != nil {
+		return err
+	}
 	if err := measure.TimerWait(ctx, r.start); err != nil {
 		return err
 	}
@@ -116,27 +128,38 @@ func (r *run) profileNode(ctx context.Context) error {
 		if left < time.Second {
 			return nil
 		}
-		next, err := r.fetchProfile(ctx, min(left, profileLength))
-		if err == nil && r.profile != nil {
-			next, err = profile.Merge([]*profile.Profile{r.profile, next})
-		}
+		next, err := fetchProfile(ctx, admin, min(left, profileLength))
 		if err == nil {
-			r.profile = next
-		} else if err := sleep(ctx, awaitPollEvery); err != nil {
-			return err
+			err = r.addProfile(next)
+		}
+		if err != nil && sleep(ctx, awaitPollEvery) != nil {
+			return ctx.Err()
 		}
 	}
 }
 
-func (r *run) fetchProfile(ctx context.Context, length time.Duration) (*profile.Profile, error) {
+// addProfile merges a profile into that of all nodes.
+func (r *run) addProfile(next *profile.Profile) (err error) {
+	r.profileMu.Lock()
+	defer r.profileMu.Unlock()
+	if r.profile != nil {
+		if next, err = profile.Merge([]*profile.Profile{r.profile, next}); err != nil {
+			return err
+		}
+	}
+	r.profile = next
+	return nil
+}
+
+func fetchProfile(ctx context.Context, admin *client.Admin, length time.Duration) (*profile.Profile, error) {
 	ctx, cancel := context.WithTimeout(ctx, length+patience)
 	defer cancel()
-	url := fmt.Sprintf("%s/debug/pprof/profile?seconds=%.0f", r.admin.URL, length.Seconds())
+	url := fmt.Sprintf("%s/debug/pprof/profile?seconds=%.0f", admin.URL, length.Seconds())
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
 	}
-	request.Header.Set("Authorization", "Bearer "+r.admin.Token)
+	request.Header.Set("Authorization", "Bearer "+admin.Token)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err

@@ -1,7 +1,9 @@
-// Package rehearsal plays the busiest hour of an event against one node, with every feature in use. Begin with Run.
+// Package rehearsal plays the busiest hour of an event against a node or a cluster, with every feature in use.
+// Begin with Run.
 //
 // It paints a board (board.go), and then lets players place (placements.go) while an audience watches (audience.go) and a moderator
-// works (moderator.go). It kills the node once. At the end, it checks every answer against the journals (journals.go).
+// works (moderator.go). It kills a node once. At the end, it checks every answer against the journals (journals.go).
+// cluster.go has what only a cluster needs.
 //
 // Loss (loss.go) uses the same board and placements to measure the continuous backup.
 package rehearsal
@@ -41,6 +43,7 @@ const (
 	Stream    Part = "stream"
 	Moderator Part = "moderator"
 	Kill      Part = "kill"
+	Resize    Part = "resize"
 	Film      Part = "film"
 )
 
@@ -88,18 +91,21 @@ func (c *Config) Validate() error {
 // run is a rehearsal in progress.
 type run struct {
 	Config
-	history *fill.History
-	node    *target.Node
-	admin   *client.Admin
-	config  client.Config
-	players *players
-	start   time.Time
+	history  *fill.History
+	node     *target.Node     // the first node, which knows the others
+	balancer *target.Balancer // nil if all people use the first node
+	admin    *client.Admin
+	config   client.Config
+	players  *players
+	start    time.Time
 
 	placements []placement // of the players, then of the newcomers; the index is the nonce minus 1
 	earlier    int         // how many of them were made before start; only Loss plays more than once
 	requests   requestLog
 	health     health
-	profile    *profile.Profile // of the node's processor time; nil if it gave none
+
+	profileMu sync.Mutex       // guards profile
+	profile   *profile.Profile // of all nodes' processor time; nil if they gave none
 
 	mu        sync.Mutex // guards the fields below
 	killedAt  time.Time
@@ -123,6 +129,9 @@ func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, closeBoard()) }()
+	if err := r.prepare(ctx, report); err != nil {
+		return err
+	}
 	viewers, err := r.openViewers(ctx)
 	if err != nil {
 		return err
@@ -147,22 +156,46 @@ func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
 	return r.saveProfile()
 }
 
+// prepare brings the nodes into the state that they would have in the middle of an event.
+func (r *run) prepare(ctx context.Context, report *measure.Report) error {
+	if err := r.startBalancer(ctx); err != nil {
+		return err
+	}
+	if err := r.awaitReaders(ctx, afterFirstStart, time.Now()); err != nil {
+		return err
+	}
+	if err := r.warmUpCassandra(ctx); err != nil {
+		return err
+	}
+	return r.drawStops(ctx, report)
+}
+
 // play runs all parts at once, and returns when the last answer has come.
 func (r *run) play(ctx context.Context) error {
 	groups, err := r.foundGroups(ctx)
 	if err != nil {
 		return fmt.Errorf("found the groups: %w", err)
 	}
-	if err := r.awaitReaders(ctx, afterFirstStart, time.Now()); err != nil {
+	r.prepareHealth(ctx)
+	if err := r.health.countRequests(ctx, beforePlay, r.node.Nodes()...); err != nil {
 		return err
 	}
 	r.placements = make([]placement, r.count(r.Rate)+r.count(r.Newcomers))
 	r.start = time.Now().Add(connectAhead)
 
+	if err := r.playParts(ctx, groups); err != nil {
+		return err
+	}
+	return r.health.countRequests(ctx, afterPlay, r.node.Nodes()...)
+}
+
+func (r *run) playParts(ctx context.Context, groups []board.Group) error {
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { return r.placeAll(ctx) })
 	parts.Go(func() error { return r.watchHealth(ctx) })
-	parts.Go(func() error { return r.profileNode(ctx) })
+	for _, node := range r.node.Nodes() {
+		parts.Go(func() error { return r.profileNode(ctx, node) })
+	}
 	for part, play := range map[Part]func(context.Context) error{
 		Newcomers: r.welcomeNewcomers,
 		Groups:    func(ctx context.Context) error { return r.useGroups(ctx, groups) },
@@ -172,6 +205,7 @@ func (r *run) play(ctx context.Context) error {
 		Stream:    r.listenToStream,
 		Moderator: r.moderate,
 		Kill:      r.killOnce,
+		Resize:    r.resizeRegions,
 		Film:      r.downloadFilm,
 	} {
 		if r.has(part) {
@@ -182,6 +216,9 @@ func (r *run) play(ctx context.Context) error {
 }
 
 func (r *run) has(part Part) bool { return slices.Contains(r.Parts, part) }
+
+// share returns a share of the rehearsal's time.
+func (r *run) share(share float64) time.Duration { return time.Duration(share * float64(r.Duration)) }
 
 // count returns how often something happens during the rehearsal, at a rate per second.
 func (r *run) count(rate float64) int { return int(rate * r.Duration.Seconds()) }

@@ -35,11 +35,11 @@ func (r *run) openViewers(ctx context.Context) (v viewers, err error) {
 	if !r.has(Viewers) || r.Viewers == 0 {
 		return viewers{}, nil
 	}
-	if v.mirrors, err = load.Listen(ctx, []string{r.node.URL}, &r.config.Settings, mirrors, load.ListenOptions{Screens: true}); err != nil {
+	if v.mirrors, err = load.Listen(ctx, []string{r.players.url}, &r.config.Settings, mirrors, load.ListenOptions{Screens: true}); err != nil {
 		return viewers{}, err
 	}
 	v.sinks, err = baseline.OpenSinks(ctx, baseline.SinkConfig{
-		Addresses: []string{strings.TrimPrefix(r.node.URL, "http://")}, Connections: r.Viewers, Backoff: reconnectWithin,
+		Addresses: []string{strings.TrimPrefix(r.players.url, "http://")}, Connections: r.Viewers, Backoff: reconnectWithin,
 		Path: websocketPath, Protocol: client.Subprotocol, Hello: baseline.ClientFrame(wire.AppendClient(nil, &wire.Subscribe{Whole: true})),
 	}, r.SinkArgs...)
 	if err != nil {

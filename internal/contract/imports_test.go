@@ -18,7 +18,7 @@ import (
 var folderImports = map[string][]string{
 	// Programs. Only cmd connects transport, actors and cluster.
 	"cmd":      {"transport", "app", "actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "client", "wire", "board"},
-	"bench":    {"transport", "archive", "history", "internal", "store", "client", "wire", "board"},
+	"bench":    {"docs", "transport", "archive", "history", "internal", "store", "client", "wire", "board"},
 	"examples": {"client", "board"},
 
 	// The services of a node. The tests of transport use it, so it must not import transport.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -110,48 +109,4 @@ func (c *Cache) Close() (err error) {
 		c.balancer.Close()
 	}
 	return errors.Join(err, os.RemoveAll(c.dir))
-}
-
-// Requests returns how many HTTP requests the node has received on its public listener, by route.
-func (n *Node) Requests(ctx context.Context) (map[string]int, error) {
-	return n.counters(ctx, "placed_http_requests_total{route=")
-}
-
-// CassandraRequests returns how many requests the node has sent to Cassandra, by operation.
-func (n *Node) CassandraRequests(ctx context.Context) (map[string]int, error) {
-	return n.counters(ctx, "placed_cassandra_requests_total{op=")
-}
-
-// counters sums the metrics that begin with a prefix, by the value of the label that follows it.
-func (n *Node) counters(ctx context.Context, prefix string) (map[string]int, error) {
-	admin, err := n.Admin()
-	if err != nil {
-		return nil, err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.AdminURL+"/metrics", nil)
-	if err != nil {
-		return nil, err
-	}
-	request.Header.Set("Authorization", "Bearer "+admin.Token)
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("read the metrics: %w", err)
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	sums := map[string]int{}
-	for line := range strings.Lines(string(body)) {
-		var label string
-		var count float64
-		if _, err := fmt.Sscanf(line, prefix+"%q", &label); err != nil {
-			continue
-		}
-		if _, err := fmt.Sscan(line[strings.LastIndexByte(line, ' '):], &count); err == nil {
-			sums[label] += int(count)
-		}
-	}
-	if err == nil && len(sums) == 0 {
-		err = fmt.Errorf("the metrics count no requests: %s", response.Status)
-	}
-	return sums, err
 }

@@ -1,4 +1,5 @@
-// Package testcache prepares nginx and Varnish to run the files of docs/cache without privileges. Tests and benchmarks use it.
+// Package testcache prepares nginx, Varnish and HAProxy to run the files of the manual without privileges.
+// Tests and benchmarks use it.
 package testcache
 
 import (
@@ -73,7 +74,11 @@ func readReplaced(file string, replace map[string]string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text := string(body)
+	return replaceEach(file, string(body), replace)
+}
+
+// replaceEach is readReplaced for a file that has been read.
+func replaceEach(file, text string, replace map[string]string) (string, error) {
 	for old, value := range replace {
 		if !strings.Contains(text, old) {
 			return "", fmt.Errorf("%s has no %q", file, old)
