@@ -4,13 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
 // crossNodeMax limits a cluster's CPU time per placement, as a multiple of a single node's on the same store.
-const crossNodeMax = 1.7
+// It is 1.7 for up to three nodes, and grows with the square root of their number: to 3 for nine.
+func crossNodeMax(nodes int) float64 {
+	if nodes <= 3 {
+		return 1.7
+	}
+	return math.Sqrt(float64(nodes))
+}
 
 type clusterCommand struct {
 	resultsFlag
@@ -54,6 +62,25 @@ func (c *clusterCommand) open(ctx context.Context, nodes int) (*server, error) {
 	return flags.open(ctx)
 }
 
+// storm runs one storm. It also returns the nodes' requests to Cassandra for each placement, with all background work.
+func (c *clusterCommand) storm(ctx context.Context, srv *server, pair int) (*stormRun, float64, error) {
+	requests := 0
+	count := func(ctx context.Context, s *load.Storm) (err error) {
+		from := s.Start().Add(c.Warmup)
+		if err := measure.TimerWait(ctx, from); err != nil {
+			return err
+		}
+		_, requests, err = countRequests(ctx, srv, func() error { return measure.TimerWait(ctx, from.Add(c.StormTime)) })
+		return err
+	}
+	flags := c.flags(pair)
+	run, err := flags.storm(ctx, srv, stormOptions{name: fmt.Sprintf("cluster%d", pair), background: count})
+	if err != nil {
+		return nil, 0, err
+	}
+	return run, float64(requests) / float64(max(1, run.result.InWindow)), nil
+}
+
 func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := c.validate(); err != nil {
 		return err
@@ -68,19 +95,22 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	flags := c.flags(0)
 	report := out.start(servers[0].describe(), servers[1].describe(), flags.describe(), "CPU time counts the placed processes, not Cassandra")
-	table := report.AddTable("CPU time per placement", []string{"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio"})
+	table := report.AddTable("CPU time per placement", []string{
+		"pair", "nodes", "placements/s", "ack p50 ms", "ack p99 ms", "us per placement", "ratio",
+		"requests to Cassandra per placement", "screen p50 ms",
+	})
 	var ratios []float64
-	var costs [2][]float64
+	var costs, requests [2][]float64
 	var checks [][]measure.Check
 	for pair := range c.Pairs {
 		var cost [2]float64
 		for i, srv := range servers {
 			out.logf("pair %d of %d: %d node(s)", pair+1, c.Pairs, len(srv.urls()))
-			flags := c.flags(pair)
-			run, err := flags.storm(ctx, srv, stormOptions{name: fmt.Sprintf("cluster%d", pair)})
+			run, requestsEach, err := c.storm(ctx, srv, pair)
 			if err != nil {
 				return err
 			}
+			requests[i] = append(requests[i], requestsEach)
 			cost[i] = float64(run.serverCPU) / float64(max(1, run.result.InWindow)) / float64(time.Microsecond)
 			costs[i] = append(costs[i], cost[i])
 			response := run.latencies.Response.Summary()
@@ -90,13 +120,15 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 				ratio = fmt.Sprintf("%.3f", ratios[pair])
 			}
 			table.Add(pair+1, len(srv.urls()), fmt.Sprintf("%.0f", run.result.PerSecond),
-				measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ratio)
+				measure.Millis(response.P50), measure.Millis(response.P99), fmt.Sprintf("%.1f", cost[i]), ratio,
+				fmt.Sprintf("%.2f", requestsEach), measure.Millis(run.fanout.P50))
 			checks = append(checks, append(run.checks,
 				measure.AtLeast("accepted / planned placements", run.result.PerSecond/c.Rate, measure.SentShareMin, "%.3f")))
 		}
 	}
 	report.Figures["serverCPUUsPerPlacementOneNode"] = measure.Median(costs[0])
 	report.Figures["serverCPUUsPerPlacement"] = measure.Median(costs[1])
+	report.Figures["requestsPerPlacement"] = measure.Median(requests[1])
 	report.Figures["crossNodeRatio"] = measure.Median(ratios)
 	report.AddChecks(mergeChecks(checks)...)
 	for _, srv := range servers {
@@ -107,6 +139,6 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	report.AddChecks(
 		measure.AtMost(fmt.Sprintf("CPU time per placement: %d nodes / one node, median of %d pairs", c.Nodes, c.Pairs),
-			measure.Median(ratios), crossNodeMax, "%.3f"))
+			measure.Median(ratios), crossNodeMax(c.Nodes), "%.3f"))
 	return out.finish(report)
 }

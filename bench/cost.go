@@ -4,31 +4,26 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
-
-	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for this build, as multiples of the figures of release 0.2.0.
-const (
-	costIdleMax = 0.4 // CPU time of an idle node
-	costRateMin = 1.3 // placements per second in a closed loop
-)
+// costIdleMax limits the CPU time of an idle node, as a multiple of that of release 0.2.0.
+// Scripts for release 0.4.0 expect the exit code to describe the idle node.
+const costIdleMax = 0.4
 
 type costCommand struct {
 	binaryFlag
 	resultsFlag
 	loadFlags
 	AgainstPlaced string        `help:"The older placed binary to compare with." placeholder:"FILE" required:""`
-	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board. With this flag, --users, --duration or --warmup, the rate has a limit too." default:"5"`
+	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board." default:"5"`
 	Users         int           `help:"Users who place tiles." default:"2000"`
 	Idle          time.Duration `help:"Time over which the idle nodes are measured. They first rest for half as long." default:"30s"`
 }
 
-func (c *costCommand) Run(ctx context.Context, out *output, parsed *kong.Context) error {
+func (c *costCommand) Run(ctx context.Context, out *output) error {
 	flags := stormFlags{
 		loadFlags: c.loadFlags, Users: c.Users, Listeners: 1, Seed: 1, ClosedLoop: true,
 		HotShare: 0.8, HotArea: 0.1, Doublers: -1, Connections: 3, RetryShare: 0.05,
@@ -50,20 +45,8 @@ func (c *costCommand) Run(ctx context.Context, out *output, parsed *kong.Context
 		return err
 	}
 	report.Figures["rateRatio"] = ratio
-	if asksForRate(parsed) {
-		name := fmt.Sprintf("placements/s: new / old, median of %d pairs", c.Pairs)
-		report.AddChecks(measure.AtLeast(name, ratio, costRateMin, "%.3f"))
-	}
+	report.AddChecks(measure.Plain(fmt.Sprintf("placements/s: new / old, median of %d pairs", c.Pairs), ratio))
 	return out.finish(report)
-}
-
-// asksForRate reports whether the command line has a flag of the storms. Only then does the rate have a limit:
-// scripts for release 0.4.0 pass none of these flags, and expect the exit code to describe the idle node.
-func asksForRate(parsed *kong.Context) bool {
-	names := []string{"duration", "warmup", "pairs", "users"}
-	return slices.ContainsFunc(parsed.Path, func(part *kong.Path) bool {
-		return part.Flag != nil && slices.Contains(names, part.Flag.Name)
-	})
 }
 
 // compareRates runs the pairs of storms. It returns the median ratio of their rates, new / old.

@@ -16,11 +16,8 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for the event stream during a storm: the latency of events, and the factor by which listeners may slow placements.
-const (
-	eventsP99        = 2 * time.Second
-	eventsStormRatio = 1.5
-)
+// eventsP99 limits the latency of events during a storm.
+const eventsP99 = 2 * time.Second
 
 type eventsCommand struct {
 	binaryFlag
@@ -46,7 +43,7 @@ func (c *eventsCommand) Run(ctx context.Context, out *output) (err error) {
 	report := out.start(srv.describe(), fmt.Sprintf("storms of %g/s for %v; every other storm has %d listeners", c.Rate, c.Duration, c.Listeners))
 	acks := report.AddTable("acknowledgements of the storm", measure.SummaryColumns("run", "server CPU"))
 	arrivals := report.AddTable("arrival of events, from their at_ms", measure.SummaryColumns("pair"))
-	var ratios, p99s []float64
+	var ratios, ackP99s, p99s []float64
 	var checks [][]measure.Check
 	for pair := range c.Pairs {
 		var p99 [2]time.Duration
@@ -63,6 +60,7 @@ func (c *eventsCommand) Run(ctx context.Context, out *output) (err error) {
 				p99s = append(p99s, float64(arrival.P99))
 			}
 		}
+		ackP99s = append(ackP99s, float64(p99[1]))
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
 	}
 	report.Figures["eventsP99Ns"] = measure.Median(p99s)
@@ -70,8 +68,9 @@ func (c *eventsCommand) Run(ctx context.Context, out *output) (err error) {
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(
 		measure.Within(fmt.Sprintf("p99 of the arrival of events, median of %d", c.Pairs), time.Duration(measure.Median(p99s)), eventsP99),
-		measure.AtMost(fmt.Sprintf("acknowledgement p99: with listeners / without, median of %d pairs", c.Pairs),
-			measure.Median(ratios), eventsStormRatio, "%.3f"))
+		measure.AnswerP99("with listeners", ackP99s),
+		measure.Plain(fmt.Sprintf("acknowledgement p99: with listeners / without, median of %d pairs", c.Pairs),
+			measure.Median(ratios)))
 	return out.finish(report)
 }
 

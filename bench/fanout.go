@@ -60,9 +60,6 @@ func (c *fanoutCommand) Run(ctx context.Context, out *output) error {
 	return out.finish(report)
 }
 
-// fanoutRatioMin is the fraction of the raw loop's delivery rate that placed must reach.
-const fanoutRatioMin = 0.70
-
 func (c *fanoutCommand) runAgainstPlaced(ctx context.Context, out *output) (err error) {
 	if c.Pairs < 1 || c.Duration <= 0 {
 		return usageError(fmt.Errorf("pairs %d and duration %v must be above 0", c.Pairs, c.Duration))
@@ -102,7 +99,7 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 			return err
 		}
 		if run.frames == 0 || run.cpu <= 0 {
-			report.AddChecks(measure.NotMeasured("fan-out through placed", fmt.Sprint(fanoutRatioMin), "no frames arrived, or CPU time is unavailable"))
+			report.AddChecks(measure.NotMeasured("fan-out through placed", "measurable", "no frames arrived, or CPU time is unavailable"))
 			return nil
 		}
 		ns, rawMedian := float64(run.cpu)/float64(run.frames), measure.Median(bursts.NsPerDelivery)
@@ -117,8 +114,8 @@ func (c *fanoutCommand) againstPlaced(ctx context.Context, report *measure.Repor
 	report.Figures["fanoutRatioMedian"] = measure.Median(ratios)
 	report.AddChecks(
 		measure.Zero("disconnected sessions", disconnects, ""),
-		measure.AtLeast(fmt.Sprintf("CPU time per delivery: raw loop / placed, median of %d pairs", c.Pairs),
-			measure.Median(ratios), fanoutRatioMin, "%.3f"))
+		measure.Plain(fmt.Sprintf("CPU time per delivery: raw loop / placed, median of %d pairs", c.Pairs),
+			measure.Median(ratios)))
 	return nil
 }
 

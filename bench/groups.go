@@ -14,11 +14,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// Limits for groups during a storm: the time until the last follower has an edit, and the factor by which placements may slow down.
-const (
-	groupsEditWithin = 5 * time.Second
-	groupsStormRatio = 1.5
-)
+// groupsEditWithin limits the time until the last follower has an edit, during a storm.
+const groupsEditWithin = 5 * time.Second
 
 type groupsCommand struct {
 	binaryFlag
@@ -72,7 +69,7 @@ func (c *groupsCommand) Run(ctx context.Context, out *output) (err error) {
 
 func (r *groupsRun) runPairs(ctx context.Context, report *measure.Report) error {
 	acks := report.AddTable("acknowledgements of the storm", measure.SummaryColumns("run", "server CPU"))
-	var ratios []float64
+	var ratios, ackP99s []float64
 	var checks [][]measure.Check
 	for pair := range r.Pairs {
 		var p99 [2]time.Duration
@@ -85,6 +82,7 @@ func (r *groupsRun) runPairs(ctx context.Context, report *measure.Report) error 
 			p99[i], checks = response.P99, append(checks, run.checks)
 			acks.AddSummary(fmt.Sprintf("%d, %s", pair+1, label), response, run.serverCPU)
 		}
+		ackP99s = append(ackP99s, float64(p99[1]))
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
 	}
 	fetched := r.followers.Fetched.Summary()
@@ -95,7 +93,9 @@ func (r *groupsRun) runPairs(ctx context.Context, report *measure.Report) error 
 	report.AddChecks(
 		measure.Zero("failed requests of followers", int(r.followers.Failed.Load()), ""),
 		measure.Within("time until the last follower has an edit", fetched.Max, groupsEditWithin),
-		measure.AtMost(fmt.Sprintf("acknowledgement p99: groups and rankings on / off, median of %d pairs", r.Pairs), measure.Median(ratios), groupsStormRatio, "%.3f"))
+		measure.AnswerP99("with groups and rankings", ackP99s),
+		measure.Plain(fmt.Sprintf("acknowledgement p99: groups and rankings on / off, median of %d pairs", r.Pairs),
+			measure.Median(ratios)))
 	return nil
 }
 

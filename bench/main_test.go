@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/alecthomas/kong"
-
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
@@ -190,21 +188,6 @@ func TestPebbleRunsEachNumberInFlight(t *testing.T) {
 	wantChecks(t, report, "placements with 8 in flight", "store is on a disk")
 	if !strings.Contains(stdout, "pebble, 3 slots") {
 		t.Error("the output lacks the number of slots")
-	}
-}
-
-// A script for release 0.4.0 must not fail because of a limit that this release did not have.
-func TestCostLimitsTheRateOnlyWithAFlagOfTheStorms(t *testing.T) {
-	for flag, want := range map[string]bool{
-		"--idle=1s": false, "--duration=10s": true, "--warmup=2s": true, "--pairs=5": true, "--users=2000": true,
-	} {
-		parsed, err := kong.Must(&commands{}).Parse([]string{"cost", "--against-placed=old", flag})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := asksForRate(parsed); got != want {
-			t.Errorf("%s: got %v, want %v", flag, got, want)
-		}
 	}
 }
 

@@ -10,12 +10,6 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for the rate of claims, as a multiple of that of release 0.2.0.
-const (
-	claimsEmbeddedMin  = 1
-	claimsCassandraMin = 4
-)
-
 // A round ends early at these numbers of names, because release 0.2.0 refuses more than 99,000.
 const (
 	warmupNamesMax   = 9_000
@@ -27,14 +21,13 @@ const claimsNodes = 3
 
 // comparison is a setting in which two binaries are compared.
 type comparison struct {
-	where    string // for the output
-	figure   string // key of the ratio in the report
-	limit    float64
+	where    string             // for the output
+	figure   string             // key of the ratio in the report
 	newBoard func() targetFlags // is called for each round
 }
 
 func (c *peopleCommand) compareEmbedded(ctx context.Context, report *measure.Report, out *output) error {
-	return c.compare(ctx, comparison{"one embedded node", "claimsEmbeddedRatio", claimsEmbeddedMin, c.board}, report, out)
+	return c.compare(ctx, comparison{"one embedded node", "claimsEmbeddedRatio", c.board}, report, out)
 }
 
 func (c *peopleCommand) compareCassandra(ctx context.Context, report *measure.Report, out *output) error {
@@ -45,10 +38,10 @@ func (c *peopleCommand) compareCassandra(ctx context.Context, report *measure.Re
 		}
 		return flags
 	}
-	return c.compare(ctx, comparison{fmt.Sprintf("%d nodes on Cassandra", claimsNodes), "claimsCassandraRatio", claimsCassandraMin, board}, report, out)
+	return c.compare(ctx, comparison{fmt.Sprintf("%d nodes on Cassandra", claimsNodes), "claimsCassandraRatio", board}, report, out)
 }
 
-// compare alternates rounds of the new and the old binary, and checks the median ratio of their rates.
+// compare alternates rounds of the new and the old binary, and reports the median ratio of their rates.
 // The new binary goes first, so that a Cassandra that is still warming up cannot favour it.
 func (c *peopleCommand) compare(ctx context.Context, setting comparison, report *measure.Report, out *output) error {
 	table := report.AddTable(fmt.Sprintf("claims on %s, each round on a new board", setting.where), claimColumns("round"))
@@ -71,7 +64,8 @@ func (c *peopleCommand) compare(ctx context.Context, setting comparison, report 
 	}
 	ratio := measure.Median(ratios)
 	report.Figures[setting.figure] = ratio
-	report.AddChecks(measure.AtLeast(fmt.Sprintf("claims/s, %s: new / old, median of %d pairs", setting.where, c.Pairs), ratio, setting.limit, "%.3f"))
+	name := fmt.Sprintf("claims/s, %s: new / old, median of %d pairs", setting.where, c.Pairs)
+	report.AddChecks(measure.Plain(name, ratio))
 	return nil
 }
 

@@ -12,9 +12,6 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// claimsStormMax limits the factor by which claims may slow placements.
-const claimsStormMax = 3
-
 // runStorms alternates storms without and with claims on one embedded node.
 func (c *peopleCommand) runStorms(ctx context.Context, report *measure.Report, out *output) (err error) {
 	flags := c.board()
@@ -27,7 +24,7 @@ func (c *peopleCommand) runStorms(ctx context.Context, report *measure.Report, o
 		measure.SummaryColumns("storm", "placements/s"))
 	title := fmt.Sprintf("claims during those storms, %g/s offered", c.ClaimRate)
 	claims := report.AddTable(title, claimColumns("pair"))
-	var ratios, rates []float64
+	var ratios, ackP99s, rates []float64
 	var checks [][]measure.Check
 	players := 0
 	for pair := range c.Pairs {
@@ -49,6 +46,7 @@ func (c *peopleCommand) runStorms(ctx context.Context, report *measure.Report, o
 				rates = append(rates, claimed.PerSecond())
 			}
 		}
+		ackP99s = append(ackP99s, float64(p99[1]))
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
 	}
 	ratio, slowest := measure.Median(ratios), slices.Min(rates)
@@ -59,7 +57,8 @@ func (c *peopleCommand) runStorms(ctx context.Context, report *measure.Report, o
 	name := fmt.Sprintf("acknowledgement p99: with claims / without, median of %d pairs", c.Pairs)
 	report.AddChecks(
 		measure.AtLeast("claims/s reached in the slowest storm", slowest, c.ClaimRate*measure.SentShareMin, "%.0f"),
-		measure.AtMost(name, ratio, claimsStormMax, "%.3f"))
+		measure.AnswerP99("with claims", ackP99s),
+		measure.Plain(name, ratio))
 	return nil
 }
 

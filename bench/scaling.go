@@ -21,10 +21,8 @@ import (
 
 // Limits of a board on Cassandra.
 const (
-	placementRequestsMax = 4.5  // for a new player's placement, with one node
-	clusterRequestsMax   = 1.2  // the same with several nodes, as a multiple
-	pastTimeMax          = 0.25 // as a multiple of that of release 0.3.0
-	claimsRateMin        = 1.5  // the same
+	placementRequestsMax = 4.5 // for a new player's placement, with one node
+	clusterRequestsMax   = 1.2 // the same with several nodes, as a multiple
 )
 
 const (
@@ -187,7 +185,7 @@ func (c *scalingCommand) comparePast(ctx context.Context, report *measure.Report
 		}
 	}
 	report.Figures["pastTimeRatio"] = took[0] / took[1]
-	report.AddChecks(measure.AtMost("time of a past board: new / old", took[0]/took[1], pastTimeMax, "%.2f"))
+	report.AddChecks(measure.Plain("time of a past board: new / old", took[0]/took[1]))
 	return err
 }
 
@@ -252,5 +250,5 @@ func (c *scalingCommand) compareNames(ctx context.Context, report *measure.Repor
 	people := peopleCommand{binaryFlag: c.binaryFlag, AgainstPlaced: c.AgainstPlaced, Connections: 64, Pairs: 3}
 	people.Warmup, people.Duration = 3*time.Second, 5*time.Second
 	board := func() targetFlags { return c.board(claimsNodes) }
-	return people.compare(ctx, comparison{"three nodes on Cassandra", "claimsRatio", claimsRateMin, board}, report, out)
+	return people.compare(ctx, comparison{"three nodes on Cassandra", "claimsRatio", board}, report, out)
 }

@@ -9,11 +9,8 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// ackInsertsMax limits the p99 of acknowledgements on Cassandra, as a multiple of the time for two conditional inserts. A placement
-// takes two such writes.
-const ackInsertsMax = 3.0
-
 // runAckPairs alternates a baseline of two consecutive conditional inserts with an open-loop storm at the same rate.
+// A placement takes two such writes.
 func (c *stormCommand) runAckPairs(ctx context.Context, srv *server, report *measure.Report, out *output) error {
 	pairs := max(c.Pairs, 1)
 	table := report.AddTable(fmt.Sprintf("latency at %g/s, from the scheduled time", c.Rate), measure.SummaryColumns("pair", "ratio of p99"))
@@ -44,7 +41,8 @@ func (c *stormCommand) runAckPairs(ctx context.Context, srv *server, report *mea
 	report.AddChecks(mergeChecks(checks)...)
 	report.AddChecks(srv.verify(ctx)...)
 	report.AddChecks(
-		measure.AtMost(fmt.Sprintf("p99: acknowledgement / two conditional inserts (%v), median of %d pairs",
-			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios), ackInsertsMax, "%.3f"))
+		measure.AnswerP99("on Cassandra", p99s),
+		measure.Plain(fmt.Sprintf("p99: acknowledgement / two conditional inserts (%v), median of %d pairs",
+			time.Duration(measure.Median(inserts)).Round(10*time.Microsecond), pairs), measure.Median(ratios)))
 	return nil
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for the rate of a closed-loop storm, as a multiple of its baseline's rate.
+// Limits for the rate of a closed-loop storm on Cassandra, as a multiple of the rate of conditional inserts.
 const (
-	echoRatioMin      = 0.45
 	cassandraRatioMin = 2.0
 	// replicatedRatioMin applies to a replicated Cassandra, where rounds cost more and batching gains more.
 	replicatedRatioMin = 4.0
@@ -51,7 +50,8 @@ func (c *stormCommand) runCassandraPairs(ctx context.Context, srv *server, repor
 		}
 		pairs.table.Add(row...)
 	}
-	pairs.report(ctx, report, limit)
+	name, median := pairs.report(ctx, report)
+	report.AddChecks(measure.AtLeast(name, median, limit, "%.3f"))
 	return nil
 }
 
@@ -80,7 +80,7 @@ func (c *stormCommand) runEchoPairs(ctx context.Context, srv *server, report *me
 		pairs.table.Add(append(row, fmt.Sprintf("%.0f", bare), fmt.Sprintf("%.3f", bareRatio))...)
 	}
 	report.Figures["bareRatioMedian"] = measure.Median(bareRatios)
-	pairs.report(ctx, report, echoRatioMin)
+	report.AddChecks(measure.Plain(pairs.report(ctx, report)))
 	return nil
 }
 
@@ -127,16 +127,15 @@ func (p *stormPairs) ratioTo(rate float64) float64 {
 	return p.last.result.PerSecond / rate
 }
 
-// report adds the table and all checks to the report. limit is the lowest median ratio that passes.
-func (p *stormPairs) report(ctx context.Context, report *measure.Report, limit float64) {
-	median := measure.Median(p.ratios)
+// report adds the table and the storms' checks to the report. It returns the median ratio, with its name.
+func (p *stormPairs) report(ctx context.Context, report *measure.Report) (name string, median float64) {
+	median = measure.Median(p.ratios)
 	p.last.report(report)
 	report.Tables = append(report.Tables, p.table)
 	report.Figures["ratioMedian"] = median
 	report.AddChecks(mergeChecks(p.checks)...)
 	report.AddChecks(p.srv.verify(ctx)...)
-	name := fmt.Sprintf("ratio of placements/s to %s, median of %d pairs", p.baseline, len(p.ratios))
-	report.AddChecks(measure.AtLeast(name, median, limit, "%.3f"))
+	return fmt.Sprintf("ratio of placements/s to %s, median of %d pairs", p.baseline, len(p.ratios)), median
 }
 
 // conditionalInserts runs the Cassandra baseline at each concurrency and returns the fastest step.

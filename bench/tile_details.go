@@ -12,11 +12,10 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// Limits for tile details during a storm: their latency, and the factor by which they may slow placements.
+// Limits for tile details during a storm.
 const (
-	tileReaderP99  = 20 * time.Millisecond
-	tileStormRatio = 1.5
-	tileUnsentMax  = 0.01 // fraction of the scheduled requests that may stay unsent
+	tileReaderP99 = 20 * time.Millisecond
+	tileUnsentMax = 0.01 // fraction of the scheduled requests that may stay unsent
 )
 
 type tileDetailsCommand struct {
@@ -53,7 +52,7 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 	report := out.start(srv.describe(), fmt.Sprintf("storms of %g/s for %v; in every second one %g random tiles/s over %d connections", c.StormRate, c.StormTime, c.ReadRate, c.Connections))
 	acks := report.AddTable("acknowledgements of the storm", measure.SummaryColumns("run"))
 	reads := report.AddTable("tile details during the storm, from the scheduled time", measure.SummaryColumns("pair", "unsent"))
-	var ratios, p99s []float64
+	var ratios, ackP99s, p99s []float64
 	var checks [][]measure.Check
 	var count, unsent int64
 	for pair := range c.Pairs {
@@ -74,6 +73,7 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 				count, unsent = count+result.Latency.Count, unsent+result.Unsent
 			}
 		}
+		ackP99s = append(ackP99s, float64(p99[1]))
 		ratios = append(ratios, float64(p99[1])/float64(max(1, p99[0])))
 	}
 	report.Figures["tileDetailsP99Ns"] = measure.Median(p99s)
@@ -83,8 +83,9 @@ func (c *tileDetailsCommand) Run(ctx context.Context, out *output) (err error) {
 		checkNotEmpty("tiles requested", count),
 		measure.AtMost("fraction of scheduled requests never sent", float64(unsent)/float64(max(1, count+unsent)), tileUnsentMax, "%.3f"),
 		measure.Within(fmt.Sprintf("p99 of tile details during the storm, median of %d", c.Pairs), time.Duration(measure.Median(p99s)), tileReaderP99),
-		measure.AtMost(fmt.Sprintf("acknowledgement p99: with readers / without, median of %d pairs", c.Pairs),
-			measure.Median(ratios), tileStormRatio, "%.3f"))
+		measure.AnswerP99("with readers", ackP99s),
+		measure.Plain(fmt.Sprintf("acknowledgement p99: with readers / without, median of %d pairs", c.Pairs),
+			measure.Median(ratios)))
 	report.AddChecks(srv.verify(ctx)...)
 	return out.finish(report)
 }

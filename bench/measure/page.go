@@ -77,7 +77,7 @@ tr { border-bottom: 1px solid #e5e5e5 } svg { width: 100%; height: auto } svg te
 {{range .Report.Notes}}<p class="note">{{.}}</p>
 {{end}}<h2>Verdict</h2>
 <table><tr><th>check</th><th></th><th>value</th><th>limit</th></tr>
-{{range .Report.Checks}}<tr><td>{{.Name}}{{with .Detail}}<br><small>{{.}}</small>{{end}}</td><td class="{{.Outcome}}">{{.Outcome}}</td><td>{{.Value}}</td><td>{{.Limit}}</td></tr>
+{{range .Report.Checks}}<tr><td>{{.Name}}{{with .Detail}}<br><small>{{.}}</small>{{end}}</td><td class="{{.Verdict}}">{{.Verdict}}</td><td>{{.Value}}</td><td>{{.Limit}}</td></tr>
 {{end}}</table>
 {{range .Report.Charts}}<h2>{{.Title}}</h2>
 {{svg .}}

@@ -56,6 +56,32 @@ func Within(name string, value, limit time.Duration) Check {
 	return Check{Name: name, Outcome: outcomeOf(value <= limit), Value: value.String(), Limit: "at most " + limit.String()}
 }
 
+// noLimit is the Check.Limit of a plain figure.
+const noLimit = "no limit"
+
+// Plain is a figure without a limit, because users would not notice it. The output shows it without a verdict.
+// The file of results lists it as passed, because scripts look for it among the checks.
+func Plain(name string, value float64) Check {
+	return Check{Name: name, Outcome: Pass, Value: fmt.Sprintf("%.3f", value), Limit: noLimit}
+}
+
+// Verdict returns the outcome for people to read. A plain figure has none.
+func (c Check) Verdict() Outcome {
+	if c.Limit == noLimit {
+		return ""
+	}
+	return c.Outcome
+}
+
+// AnswerP99Max limits the time to a placement's answer, whatever else the node does. Players notice a longer wait.
+const AnswerP99Max = 250 * time.Millisecond
+
+// AnswerP99 checks the median of some runs' p99 of acknowledgements. during says what else happened in those runs.
+func AnswerP99(during string, p99sNs []float64) Check {
+	name := fmt.Sprintf("acknowledgement p99 %s, median of %d", during, len(p99sNs))
+	return Within(name, time.Duration(Median(p99sNs)), AnswerP99Max)
+}
+
 // NotMeasured returns a failed check for a figure that the run could not measure.
 func NotMeasured(name, limit, why string) Check {
 	return Check{Name: name, Outcome: Fail, Value: "not measured", Limit: limit, Detail: why}
@@ -136,7 +162,7 @@ func printChecks(out io.Writer, checks []Check) {
 		width = max(width, len(check.Name))
 	}
 	for _, check := range checks {
-		fmt.Fprintf(out, "%-7s  %-*s  %s  (%s)\n", check.Outcome, width, check.Name, check.Value, check.Limit)
+		fmt.Fprintf(out, "%-7s  %-*s  %s  (%s)\n", check.Verdict(), width, check.Name, check.Value, check.Limit)
 		if check.Detail != "" {
 			fmt.Fprintf(out, "         %s\n", check.Detail)
 		}

@@ -133,3 +133,16 @@ func TestMedian(t *testing.T) {
 		t.Errorf("median of nothing %v, want 0", got)
 	}
 }
+
+// A figure without a limit must neither fail a run nor look as if it had passed something.
+func TestPlainFiguresHaveNoVerdict(t *testing.T) {
+	ratio := Plain("ratio", 99)
+	quick := AnswerP99("beside readers", []float64{1e6, 250e6, 900e6})
+	slow := AnswerP99("beside readers", []float64{1e6, 251e6, 900e6})
+	if ratio.Verdict() != "" || quick.Verdict() != Pass || slow.Verdict() != Fail {
+		t.Errorf("got the verdicts %q, %q and %q", ratio.Verdict(), quick.Verdict(), slow.Verdict())
+	}
+	if code := ExitCode([]Check{ratio, quick}); code != ExitPass {
+		t.Errorf("got the exit code %d", code)
+	}
+}

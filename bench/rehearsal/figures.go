@@ -14,8 +14,7 @@ import (
 // The limits within which a machine carries an event.
 const (
 	acceptedMin     = 0.99 // of the planned placements
-	answerP99Max    = 250 * time.Millisecond
-	memoryGrowthMax = 1.1 // from the second third of the rehearsal to the last
+	memoryGrowthMax = 1.1  // from the second third of the rehearsal to the last
 	recoveryMax     = 15 * time.Second
 	pastP99Max      = 2 * time.Second
 	screenP99Max    = 500 * time.Millisecond
@@ -108,7 +107,7 @@ func (r *run) addPlacements(report *measure.Report, table *measure.Table) {
 	}
 	report.AddChecks(
 		measure.AtLeast("accepted / planned placements", float64(accepted)/float64(max(planned, 1)), acceptedMin, "%.4f"),
-		measure.Within("p99 of a placement's answer", summary.P99, answerP99Max),
+		measure.Within("p99 of a placement's answer", summary.P99, measure.AnswerP99Max),
 		schedule,
 	)
 }

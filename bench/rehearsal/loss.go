@@ -22,9 +22,8 @@ import (
 // The aims of the continuous backup.
 const (
 	lostAgeMax      = 15 * time.Second
-	answerRatioMax  = 1.5 // p99 with the backup, divided by that without
-	trafficRatioMax = 2   // bytes sent for the large board, divided by those for the small one
-	restoreRatioMax = 2   // time to restore, divided by the time to download
+	trafficRatioMax = 2 // bytes sent for the large board, divided by those for the small one
+	restoreRatioMax = 2 // time to restore, divided by the time to download
 )
 
 const (
@@ -271,7 +270,9 @@ func addCosts(report *measure.Report, small, large *backedUp) {
 		table.Add(b.Placements, measure.Millis(b.without), measure.Millis(b.with), b.sent.requests, fmt.Sprintf("%.1f", bytes/1e6),
 			int(float64(b.sent.requests)*perDay), fmt.Sprintf("%.1f", bytes*perDay/1e9))
 		slowdown := b.with.Seconds() / b.without.Seconds()
-		report.AddChecks(measure.AtMost("acknowledgement p99, with / without, "+b.name+" board", slowdown, answerRatioMax, "%.2f"))
+		report.AddChecks(
+			measure.Within("acknowledgement p99 with the backup, "+b.name+" board", b.with, measure.AnswerP99Max),
+			measure.Plain("acknowledgement p99, with / without, "+b.name+" board", slowdown))
 	}
 	growth := float64(large.sent.bytes) / float64(small.sent.bytes)
 	report.AddChecks(measure.AtMost("bytes sent, large board / small board", growth, trafficRatioMax, "%.2f"))

@@ -18,15 +18,19 @@ func (n *Node) Requests(ctx context.Context) (map[string]int, error) {
 
 // CassandraRequests returns how many requests the node has sent to Cassandra, by operation.
 func (n *Node) CassandraRequests(ctx context.Context) (map[string]int, error) {
-	return n.counters(ctx, "placed_cassandra_requests_total", "op")
+	return n.cassandraCounters(ctx, "op")
 }
 
 // CassandraPurposes is like CassandraRequests, with keys such as "rankings: journal".
 // Releases up to 0.5.0 count no purposes, so their keys have only the operation.
 func (n *Node) CassandraPurposes(ctx context.Context) (map[string]int, error) {
-	counts, err := n.counters(ctx, "placed_cassandra_requests_by_purpose_total", "purpose", "op")
+	return n.cassandraCounters(ctx, "purpose", "op")
+}
+
+func (n *Node) cassandraCounters(ctx context.Context, labels ...string) (map[string]int, error) {
+	counts, err := n.counters(ctx, "placed_cassandra_requests_by_purpose_total", labels...)
 	if errors.Is(err, errNoCounter) {
-		return n.CassandraRequests(ctx)
+		return n.counters(ctx, "placed_cassandra_requests_total", "op")
 	}
 	return counts, err
 }
