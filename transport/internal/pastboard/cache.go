@@ -104,7 +104,7 @@ type entry struct {
 // unchecked stands for no version of the rule. A file that an earlier process has written begins with it.
 const unchecked = -1
 
-// Cache draws past boards, one at a time and with about half a processor at most. It is safe for concurrent use.
+// Cache draws past boards, one at a time and with less than one processor. It is safe for concurrent use.
 type Cache struct {
 	source   Source
 	folder   Folder

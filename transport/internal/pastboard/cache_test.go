@@ -324,13 +324,13 @@ func TestEverySecondStaysWithinTheBounds(t *testing.T) {
 }
 
 // The bubble's clock advances only in the sleeps, so each block takes exactly a millisecond.
-func TestDrawingRestsAsLongAsItWorks(t *testing.T) {
+func TestDrawingRestsAQuarterAsLongAsItWorks(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node) {
 		key, began := n.paintEverywhere(), time.Now()
 		n.afterBlock = func() { time.Sleep(time.Millisecond) }
 		historytest.Must(n.cache.Draw(t.Context(), key))
 		historytest.Must(n.cache.Draw(t.Context(), key)) // it waits for the last rest
-		if took, want := time.Since(began), 2*paintedBlocks*time.Millisecond; took != want {
+		if took, want := time.Since(began), paintedBlocks*1250*time.Microsecond; took != want {
 			t.Errorf("took %v, want %v", took, want)
 		}
 	})

@@ -4,9 +4,12 @@ import "time"
 
 // stretchMax is how long drawing may go on without a rest. A placement that needs the same processor waits no longer.
 // Encoding a PNG or a scaled-down board cannot be interrupted, so Go's scheduler divides that into slices of 10 ms.
-const stretchMax = 2 * time.Millisecond
+const stretchMax = 4 * time.Millisecond
 
-// pacer keeps drawing to half a processor: it rests as long as it has worked. Waiting for a processor counts as work,
+// workPerRest is how many times longer the work is than the rest after it.
+const workPerRest = 4
+
+// pacer keeps drawing to four fifths of a processor, by resting. Waiting for a processor counts as work,
 // so drawing takes less on a node that is short of time.
 type pacer struct {
 	workingSince time.Time
@@ -22,19 +25,19 @@ func (p *pacer) begin() {
 // rest pauses if the work has gone on for stretchMax.
 func (p *pacer) rest() {
 	if worked := time.Since(p.workingSince); worked >= stretchMax {
-		time.Sleep(worked)
+		time.Sleep(worked / workPerRest)
 		p.workingSince = time.Now()
 	}
 }
 
-// limitRest counts the work so far as at most limit, so that the rest for it is no longer than that.
+// limitRest shortens the rest for the work so far to limit, if it would be longer.
 func (p *pacer) limitRest(limit time.Duration) {
-	if earliest := time.Now().Add(-limit); p.workingSince.Before(earliest) {
+	if earliest := time.Now().Add(-limit * workPerRest); p.workingSince.Before(earliest) {
 		p.workingSince = earliest
 	}
 }
 
 // end leaves the last rest to the next board, so that this one's visitor does not wait for it.
 func (p *pacer) end() {
-	p.restUntil = time.Now().Add(time.Since(p.workingSince))
+	p.restUntil = time.Now().Add(time.Since(p.workingSince) / workPerRest)
 }

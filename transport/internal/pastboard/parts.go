@@ -31,23 +31,47 @@ type compressed struct {
 
 // compressor compresses parts.
 type compressor struct {
-	writer *flate.Writer
-	buffer bytes.Buffer
+	searching   *flate.Writer // looks for repeated bytes
+	huffmanOnly *flate.Writer // only gives frequent bytes short codes, which takes about half the time
+	buffer      bytes.Buffer
 }
 
 func newCompressor() *compressor {
-	writer, _ := flate.NewWriter(nil, flate.BestSpeed) // only an unknown level fails
-	return &compressor{writer: writer}
+	searching, _ := flate.NewWriter(nil, flate.BestSpeed) // only an unknown level fails
+	huffmanOnly, _ := flate.NewWriter(nil, flate.HuffmanOnly)
+	return &compressor{searching: searching, huffmanOnly: huffmanOnly}
+}
+
+// hasRepeats estimates whether a search for repeated bytes is worth its time. Scattered tiles and very detailed
+// pictures gain little from it. But without it, most pixel art is a quarter to a half larger, and plain areas far more.
+func hasRepeats(plain []byte) bool {
+	const (
+		sampleBytes      = 8
+		distance         = board.ChunkSize // in bytes: to the same column, one or two rows higher
+		samplesPerRepeat = 32              // with rarer repeats, the search is left out
+	)
+	samples, repeats := 0, 0
+	for i := distance; i+sampleBytes <= len(plain); i += sampleBytes {
+		samples++
+		if [sampleBytes]byte(plain[i:]) == [sampleBytes]byte(plain[i-distance:]) {
+			repeats++
+		}
+	}
+	return repeats*samplesPerRepeat >= samples
 }
 
 func (c *compressor) compress(plain []byte) compressed {
 	if len(plain) == 0 {
 		return compressed{}
 	}
+	writer := c.huffmanOnly
+	if hasRepeats(plain) {
+		writer = c.searching
+	}
 	c.buffer.Reset()
-	c.writer.Reset(&c.buffer)
-	_, _ = c.writer.Write(plain) // a bytes.Buffer never fails
-	_ = c.writer.Flush()
+	writer.Reset(&c.buffer)
+	_, _ = writer.Write(plain) // a bytes.Buffer never fails
+	_ = writer.Flush()
 	p := part{
 		Bytes:      uint32(c.buffer.Len()),
 		PlainBytes: uint32(len(plain)),
