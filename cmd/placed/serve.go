@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/gctune"
 	"github.com/placed-board/placed/internal/memlimit"
+	"github.com/placed-board/placed/internal/timerslack"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -109,6 +110,7 @@ func (c *serveCommand) serve(ctx context.Context, s *terminal.Streams, onListeni
 	}
 	defer c.MemoryLimit.Apply()()
 	useTwoThreads()
+	timerslack.Raise()
 	pacing := gctune.DefaultConfig()
 	pacing.HeadroomMax = c.MemoryLimit.GarbageBytes()
 	go gctune.Pace(ctx, pacing)
