@@ -51,15 +51,22 @@ type ConfirmedReader interface {
 
 // ReadConfirmed is like Read, but may miss a commit that is not confirmed yet. That is enough if a conditional write decides afterwards.
 func (k ClaimKey) ReadConfirmed(ctx context.Context, st RowReader) ([]byte, error) {
-	reader, ok := st.(ConfirmedReader)
-	if !ok {
-		return k.Read(ctx, st)
+	return k.Read(ctx, Confirmed(st))
+}
+
+// Confirmed returns a view of a store that reads rows with ConfirmedRow, if the store has that.
+func Confirmed(st RowReader) RowReader {
+	if reader, ok := st.(ConfirmedReader); ok {
+		return confirmedRows{reader}
 	}
-	value, err := reader.ConfirmedRow(ctx, k.Partition, k.Key)
-	if errors.Is(err, ErrNotFound) {
-		return nil, nil
-	}
-	return value, err
+	return st
+}
+
+type confirmedRows struct{ reader ConfirmedReader }
+
+// Row implements RowReader.
+func (c confirmedRows) Row(ctx context.Context, p Partition, key string) ([]byte, error) {
+	return c.reader.ConfirmedRow(ctx, p, key)
 }
 
 // RowChange returns the new value of a row, or nil to leave the row as it is. current is nil if the row does not exist.

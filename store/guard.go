@@ -23,10 +23,7 @@ func (g guarded) Commit(ctx context.Context, c *Commit) (Result, error) {
 
 // ConfirmedRow implements ConfirmedReader, so that the view keeps the store's faster reads.
 func (g guarded) ConfirmedRow(ctx context.Context, p Partition, key string) ([]byte, error) {
-	if reader, ok := g.Store.(ConfirmedReader); ok {
-		return reader.ConfirmedRow(ctx, p, key)
-	}
-	return g.Row(ctx, p, key)
+	return Confirmed(g.Store).Row(ctx, p, key)
 }
 
 // JournalRange implements RangeReader, for the same reason.

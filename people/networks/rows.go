@@ -26,8 +26,16 @@ func (r row[T]) read(ctx context.Context, st store.Store) (value T, stored []byt
 // update applies change to the row, and returns the result. It writes nothing if the value stays the same.
 // An error wraps board.ErrUnknown if the row may have changed.
 func (r row[T]) update(ctx context.Context, st store.Store, change func(*T) error) (T, error) {
+	return r.updateAfter(ctx, st, st, change)
+}
+
+// updateAfter is like update, but makes its first read through another reader, which may be a cheaper one.
+// If that read is outdated and change wants a write, the write's condition fails, and change is called again.
+func (r row[T]) updateAfter(
+	ctx context.Context, first store.RowReader, st store.Store, change func(*T) error,
+) (T, error) {
 	var value T
-	stored, err := store.ClaimKey(r).Read(ctx, st)
+	stored, err := store.ClaimKey(r).Read(ctx, first)
 	if err != nil {
 		return value, fmt.Errorf("networks: read: %w", err)
 	}

@@ -144,7 +144,7 @@ func (s *Service) write(ctx context.Context, a arrival) (dueMs int64, _ error) {
 			return dueMs, err
 		}
 	}
-	_, err = recordRow(a.user).update(ctx, s.cfg.Store, func(r *record) error {
+	_, err = recordRow(a.user).updateAfter(ctx, store.Confirmed(s.cfg.Store), s.cfg.Store, func(r *record) error {
 		if !r.Erased && r.SaltMs != salt.MadeMs {
 			next.ArrivedMs = cmp.Or(r.ArrivedMs, a.atMs)
 			*r = next

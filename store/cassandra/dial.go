@@ -58,7 +58,8 @@ func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.Dia
 		d.abort = time.AfterFunc(time.Until(deadline), func() { _ = conn.SetReadDeadline(time.Now()) })
 		d.mu.Unlock()
 	}
-	return &gocql.DialedHost{Conn: conn, DisableCoalesce: d.tls != nil}, nil
+	// Coalescing makes each request wait for a timer, which fires after a millisecond or more in an idle process.
+	return &gocql.DialedHost{Conn: conn, DisableCoalesce: true}, nil
 }
 
 // ObserveConnect implements gocql.ConnectObserver. The driver calls it when it has logged in, or failed to.

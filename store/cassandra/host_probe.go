@@ -122,6 +122,7 @@ func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	var hostTime time.Time
 	sent := time.Now()
 	err := s.readSerial(onHost(ctx, host), hostProbe, key).Scan(&rows, &hostTime)
+	s.metrics.purposes.WithLabelValues(purposeHealth, opProbeHost).Inc()
 	if err == nil {
 		return s.clocks.check(sent, hostTime, time.Now())
 	}

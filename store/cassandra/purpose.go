@@ -30,6 +30,9 @@ var purposeOfClass = map[store.Class]string{
 // purposeHealth is the purpose of the requests about no partition. Nearly all of them are probes, or use the roster.
 const purposeHealth = "health"
 
+// opProbeHost counts only by purpose. Probes also go to hosts that are down, so their failures must raise no alert.
+const opProbeHost = "probe_host"
+
 // purpose says why a request is made: the background worker that makes it, or else the data that it is about.
 func (k requestKind) purpose(ctx context.Context) string {
 	return cmp.Or(worker.Name(ctx), purposeOfClass[k.class], purposeHealth)

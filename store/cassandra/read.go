@@ -14,9 +14,9 @@ import (
 // Page sizes, in rows. The driver's own paging is not used: a page is a query of its own, so that nothing is held while
 // the caller works on it.
 const (
-	journalPageRows   = 256 // at most 8 MiB, by store.CommitRowBytesMax
-	journalPageGrowth = 16  // growth factor of the pages of Journal
-	shardPageRows     = 256 // at most 8 MiB, with the largest jobs
+	journalPageRows  = 256 // at most 8 MiB, by store.CommitRowBytesMax
+	journalFirstRows = 16  // of the first page of Journal, because many callers stop early
+	shardPageRows    = 256 // at most 8 MiB, with the largest jobs
 )
 
 const (
@@ -95,7 +95,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 			yield(store.JournalEntry{}, err)
 			return
 		}
-		s.entries(ctx, p, from, head.Version, 1)(yield) // many callers need only one entry
+		s.entries(ctx, p, from, head.Version, journalFirstRows)(yield)
 	}
 }
 
@@ -110,7 +110,7 @@ func (s *Store) JournalRange(ctx context.Context, p store.Partition, from, last 
 // entries yields the entries of a journal up to last, or to its end. The first page has at most pageRows.
 func (s *Store) entries(ctx context.Context, p store.Partition, from, last, pageRows uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
-		for next, rows := max(from, 1), pageRows; next <= last; rows = min(rows*journalPageGrowth, journalPageRows) {
+		for next, rows := max(from, 1), pageRows; next <= last; rows = journalPageRows {
 			page, err := s.journalPage(ctx, p, next, min(last, s.bucketEnd(s.bucket(next)), next+rows-1))
 			if err != nil {
 				yield(store.JournalEntry{}, err)

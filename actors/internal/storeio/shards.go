@@ -63,12 +63,14 @@ func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head
 
 // ReadRow sends user.RowRead to a shard.
 func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
-	s.call(s.rowReads, to, func() any { return s.readRow(generation, userID) })
+	s.call(s.rowReads, to, func() any { return s.readRow(s.node.Store, generation, userID) })
 }
 
 // ReadRowForSession reads a user's row for a new session, and sends a shard the message that wrap makes of it.
+// On a shared store, this read may miss a commit that is under way. It only gives the session its first status there.
 func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
-	s.call(s.sessionReads, to, func() any { return wrap(s.readRow(generation, userID)) })
+	rows := store.Confirmed(s.node.Store)
+	s.call(s.sessionReads, to, func() any { return wrap(s.readRow(rows, generation, userID)) })
 }
 
 // QueuedRowReads returns how many calls of ReadRow wait for their turn.
@@ -77,10 +79,10 @@ func (s *Calls) QueuedRowReads() int { return s.rowReads.usage().Queued }
 // QueuedSessionReads returns how many calls of ReadRowForSession wait for their turn.
 func (s *Calls) QueuedSessionReads() int { return s.sessionReads.usage().Queued }
 
-func (s *Calls) readRow(generation uint64, userID board.UserID) user.RowRead {
+func (s *Calls) readRow(rows store.RowReader, generation uint64, userID board.UserID) user.RowRead {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
-	row, err := store.ReadUserRow(ctx, s.node.Store, userID)
+	row, err := store.ReadUserRow(ctx, rows, userID)
 	if err != nil {
 		s.node.StoreFailed("read_row", store.Shard(userID.Shard()).String(), err)
 	}

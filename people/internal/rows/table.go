@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru"
@@ -125,10 +124,7 @@ func (t *Table) Get(ctx context.Context, key store.ClaimKey) ([]byte, error) {
 	if until, missing := cached.(time.Time); missing && time.Now().Before(until) {
 		return nil, nil
 	}
-	if !strings.HasPrefix(key.Key, store.NamePrefix) {
-		return t.Load(ctx, key)
-	}
-	// This cheaper read may miss a write that is under way. That is safe, because the insert decides who gets a name.
+	// This cheaper read may miss a write that is under way. The cache may miss such a write too, so callers expect that.
 	value, err := key.ReadConfirmed(ctx, t.store)
 	if err != nil {
 		return nil, fmt.Errorf("people: read: %w", err)
