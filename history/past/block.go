@@ -35,9 +35,10 @@ type block struct {
 	segments      []segment     // one for each stored checkpoint, in order
 	tail          store.Segment // the commits after the last checkpoint
 	tailClip      clip
+	tailMarks     []tailMark
 	readUpTo      watermark // the block has read all placements that this watermark includes
 	patches       blockPatches
-	indexOutdated bool // the block's index file lacks a segment, a job or a patch
+	indexOutdated bool // the block's index file lacks a segment, a job, a patch or much of the tail
 	clipsChecked  int  // the segments before this one are known to have a clip file
 }
 
@@ -62,12 +63,6 @@ func (b *block) update(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-// startTail begins a new tail after a checkpoint.
-func (b *block) startTail(last *store.Checkpoint) {
-	b.tail = store.Segment{Version: last.Version, EarliestMs: history.Never, LatestMs: last.LatestMs}
-	b.tailClip = newClip(last)
 }
 
 // readTail adds the new commits to the tail. Whenever the tail is full, it stores a checkpoint.
@@ -98,17 +93,6 @@ func (b *block) readTail(ctx context.Context) (restarted bool, err error) {
 		storeRefused = !stored
 	}
 	return false, nil
-}
-
-func (b *block) addToTail(commit *store.JournalCommit) {
-	for i := range commit.Placements {
-		p := &commit.Placements[i]
-		b.tail.EarliestMs = min(b.tail.EarliestMs, p.AtMs)
-		b.tail.LatestMs = max(b.tail.LatestMs, p.AtMs)
-		b.tail.MaxDelayMs = max(b.tail.MaxDelayMs, b.tail.LatestMs-p.AtMs)
-		b.tailClip.add(p)
-	}
-	b.tail.Version = commit.Version
 }
 
 // storeCheckpoint stores the next checkpoint, and reports whether the store took it. The tail then becomes a segment.
@@ -193,11 +177,6 @@ func (b *block) readCheckpoint(ctx context.Context, n int) (store.Checkpoint, er
 // checkpointBefore returns the number of the last checkpoint whose placements are all earlier than a time.
 func (b *block) checkpointBefore(atMs int64) int {
 	return sort.Search(len(b.segments), func(n int) bool { return b.segments[n].LatestMs >= atMs })
-}
-
-// versionBefore returns the last commit of the last checkpoint whose placements are all earlier than a time, or 0.
-func (b *block) versionBefore(atMs int64) uint64 {
-	return b.checkpointVersion(b.checkpointBefore(atMs))
 }
 
 // checkpointVersion returns the last commit that checkpoint n includes, or 0 for checkpoint 0.

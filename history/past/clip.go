@@ -27,7 +27,7 @@ import (
 type clip struct {
 	bytes []byte
 
-	// Only add sets the fields below, so a clip from a file lacks them.
+	// Only addTile sets the fields below, so a clip from a file lacks them.
 	count    int        // of the placements
 	lastMs   int64      // the time of the last placement
 	latestMs int64      // the latest time of all placements
@@ -59,12 +59,14 @@ func newClip(start *store.Checkpoint) clip {
 }
 
 // add appends the next placement of the journal.
-func (c *clip) add(p *board.Placement) {
-	c.bytes = binary.AppendVarint(c.bytes, p.AtMs-c.lastMs)
-	c.bytes = binary.LittleEndian.AppendUint16(c.bytes, uint16(blockTileOf(p.Point())))
-	c.bytes = append(c.bytes, byte(p.Colour))
-	c.lastMs = p.AtMs
-	c.latestMs = max(c.latestMs, p.AtMs)
+func (c *clip) add(p *board.Placement) { c.addTile(p.AtMs, blockTileOf(p.Point()), p.Colour) }
+
+func (c *clip) addTile(atMs int64, tile blockTile, colour board.Colour) {
+	c.bytes = binary.AppendVarint(c.bytes, atMs-c.lastMs)
+	c.bytes = binary.LittleEndian.AppendUint16(c.bytes, uint16(tile))
+	c.bytes = append(c.bytes, byte(colour))
+	c.lastMs = atMs
+	c.latestMs = max(c.latestMs, atMs)
 	c.count++
 	if c.count%markEvery == 0 {
 		_, placements := c.parts()

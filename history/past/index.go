@@ -13,6 +13,7 @@ import (
 // blockIndex is the content of a block's index file: what the block needs to continue after a restart.
 type blockIndex struct {
 	Segments []segment
+	Tail     *savedTail // nil in the files of releases up to 0.5.0
 	Patches  blockPatches
 	Version  uint64         // of the newest commit that had been read
 	Origin   history.Origin // of the journal up to that commit
@@ -27,6 +28,9 @@ func (b *block) load(ctx context.Context) error {
 	b.segments = index.Segments
 	b.patches = index.Patches
 	b.startTail(&lastCheckpoint)
+	if index.Tail != nil {
+		b.restoreTail(index.Tail)
+	}
 	if _, err := b.readNewCheckpoints(ctx); err != nil {
 		return err
 	}
@@ -71,7 +75,9 @@ func (b *block) saveIndex(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	index := blockIndex{Segments: b.segments, Patches: b.patches, Version: b.tail.Version, Origin: origin}
+	index := blockIndex{
+		Segments: b.segments, Tail: b.saveTail(), Patches: b.patches, Version: b.tail.Version, Origin: origin,
+	}
 	var content bytes.Buffer
 	if err := gob.NewEncoder(&content).Encode(index); err != nil {
 		return

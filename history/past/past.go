@@ -18,6 +18,7 @@ import (
 const (
 	localReaders  = 2  // with the embedded store, more would only take processors from placements
 	sharedReaders = 16 // with a store that several nodes share, the readers mostly wait for the network
+	workerReaders = 2  // nobody waits for the worker, and a burst of its reads would delay placements
 )
 
 // SettingsHistory returns every version of the board's settings, oldest first.
@@ -163,7 +164,7 @@ func (p *Past) Pictures(ctx context.Context, area board.Rect, timesMs []int64) i
 	}
 }
 
-// versionBefore is the heat.VersionFinder of the heat maps. It answers from the block's checkpoints.
+// versionBefore is the heat.VersionFinder of the heat maps.
 func (p *Past) versionBefore(ctx context.Context, id board.BlockID, atMs int64) (version uint64, err error) {
 	err = p.withBlock(ctx, id, atMs, nothingSettled, func(b *block) error {
 		version = b.versionBefore(atMs)

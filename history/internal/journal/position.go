@@ -12,6 +12,7 @@ import (
 type Position struct {
 	Version uint64 // of its commit
 	index   int    // within that commit
+	atMs    int64  // the time of that placement, or 0 if Advance has not stopped at it
 }
 
 // Before reports whether a position comes earlier in the journal than another.
@@ -27,6 +28,9 @@ func (at *Position) Before(other Position) bool {
 func (at *Position) Advance(
 	ctx context.Context, st store.Journals, block board.BlockID, untilMs int64, visit func(*board.Placement),
 ) error {
+	if at.atMs != 0 && at.atMs >= untilMs {
+		return nil
+	}
 	for commit, err := range store.ScanCommits(ctx, st, block, at.Version) {
 		if err != nil {
 			return fmt.Errorf("%v: %w", store.Block(block), err)
@@ -34,6 +38,7 @@ func (at *Position) Advance(
 		for ; at.index < len(commit.Placements); at.index++ {
 			p := &commit.Placements[at.index]
 			if p.AtMs >= untilMs {
+				at.atMs = p.AtMs
 				return nil
 			}
 			visit(p)
