@@ -22,11 +22,16 @@ func (s *JobsDown) Head(ctx context.Context, p store.Partition) (store.Head, err
 	return s.Store.Head(ctx, p)
 }
 
-// BlockVersions stands in for a feed's counts, which also change with every commit.
-func BlockVersions(ctx context.Context, st store.Store) map[board.BlockID]uint64 {
-	versions := map[board.BlockID]uint64{}
+// BlockCounts stands in for a feed: it counts the placements of each block. An unreadable commit counts as one.
+func BlockCounts(ctx context.Context, st store.Store) map[board.BlockID]uint64 {
+	counts := map[board.BlockID]uint64{}
 	for _, b := range Must(st.Blocks(ctx)) {
-		versions[b] = Must(st.Head(ctx, store.Block(b))).Version
+		counts[b] = Must(st.Head(ctx, store.Block(b))).Version
+		for commit, err := range store.ScanCommits(ctx, st, b, 1) {
+			if err == nil {
+				counts[b] += uint64(len(commit.Placements) - 1)
+			}
+		}
 	}
-	return versions
+	return counts
 }

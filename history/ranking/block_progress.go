@@ -14,9 +14,11 @@ type blockProgress struct {
 	// from First on. A mark is the latest time in its commits or before them, so the marks never decrease.
 	LatestMs []int64
 
-	readToEnd bool     // the journal has been read to its end since the tally was opened
-	feedCount uint64   // the feed's count of the block's placements, when that last happened
-	recount   *recount // nil unless the block is stale
+	// Placements is how many placements the commits before Next have, at least. Files of 0.5.0 say 0.
+	Placements uint64
+
+	caughtUp bool     // catchUp has dealt with the block since the tally was opened
+	recount  *recount // nil unless the block is stale
 }
 
 // isStale reports whether the block waits for a recount. Its new commits are not counted meanwhile.

@@ -44,6 +44,7 @@ type contest struct {
 
 	off, handedOver, placing atomic.Bool
 	frames, reads            atomic.Uint64 // reads counts the commits of blocks
+	ends                     atomic.Uint64 // how often a reader went on to the end of a block's journal
 	failAt                   atomic.Uint64 // the value of reads at which a read fails
 	readTime                 atomic.Int64  // of each commit
 	midRound                 chan func()   // runs after a Ranker has read the jobs, and before it reads the blocks
@@ -95,6 +96,9 @@ func (c *contest) Journal(ctx context.Context, p store.Partition, from uint64) i
 			if !yield(entry, err) || err != nil {
 				return
 			}
+		}
+		if p.Class == store.ClassBlock {
+			c.ends.Add(1)
 		}
 	}
 }
@@ -154,7 +158,7 @@ func (c *contest) BlockCounts(ctx context.Context) (map[board.BlockID]uint64, er
 		f()
 	default:
 	}
-	return historytest.BlockVersions(ctx, c), nil
+	return historytest.BlockCounts(ctx, c.Store), nil
 }
 
 func (c *contest) ban(user board.UserID, untilMs int64) {
@@ -376,6 +380,28 @@ func (c *contest) paintMany(count int) {
 		c.Paint("ann", board.Point{X: i % 100, Y: 500}, 3)
 	}
 	c.Paint("troll", board.Point{X: stage.X, Y: stage.Y}, 15)
+}
+
+// Finding the end of a journal costs Cassandra a serial read. With one for each block, a round takes over a second.
+func TestRankerStopsAtWhatTheFeedHasSeen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, dir := newContest(t), t.TempDir()
+		for range 2 { // the second Ranker starts from the first one's file
+			r, stop := c.startIn(dir)
+			for range 3 {
+				c.paintMany(100)
+				c.wait()
+				if err := c.compare(r, "ann"); err != nil {
+					t.Error(err)
+				}
+			}
+			c.wait()
+			stop()
+		}
+		if ends := c.ends.Load(); ends > 0 {
+			t.Errorf("read to the end of a journal %d times", ends)
+		}
+	})
 }
 
 // Rankings must not burden a board on which nobody looks at them, and the usual rollback must not make the node read everybody's work again.

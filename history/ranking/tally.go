@@ -74,21 +74,31 @@ func (t *tally) catchUp(ctx context.Context, feedCounts map[board.BlockID]uint64
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.blocks)) {
 		block := t.blocks[id]
-		unchanged := block.readToEnd && block.feedCount == feedCounts[id]
-		if unchanged || block.isStale() {
+		if block.isStale() {
 			continue
 		}
-		if err := t.readBlock(ctx, id); err != nil {
+		var err error
+		switch feedCount := feedCounts[id]; {
+		case feedCount > block.Placements:
+			err = t.readBlock(ctx, id, feedCount-block.Placements)
+		case feedCount == 0 && !block.caughtUp: // the feed does not know a block outside the board
+			err = t.readBlock(ctx, id, wholeJournal)
+		}
+		if err != nil {
 			return fmt.Errorf("%v: %w", store.Block(id), err)
 		}
-		block.readToEnd = true
-		block.feedCount = feedCounts[id]
+		block.caughtUp = true
+		block.Placements = max(block.Placements, feedCounts[id]) // the feed also counts those of earlier events
 	}
 	return nil
 }
 
-// readBlock counts a block's new commits, up to the end of its journal.
-func (t *tally) readBlock(ctx context.Context, id board.BlockID) error {
+// wholeJournal is more placements than any journal has.
+const wholeJournal = math.MaxInt64
+
+// readBlock counts a block's new commits, until it has the wanted number of placements or the journal ends.
+// It looks no further, because on Cassandra finding the end of a journal takes a slow (serial) read.
+func (t *tally) readBlock(ctx context.Context, id board.BlockID, wanted uint64) error {
 	block := t.blocks[id]
 	if block.First == 0 {
 		first, err := journal.SeekTime(ctx, t.store, id, t.rule.EventStartMs())
@@ -99,7 +109,9 @@ func (t *tally) readBlock(ctx context.Context, id board.BlockID) error {
 		block.Next = first
 	}
 	rule := t.rule.Within(id.Rect())
-	for commit, err := range store.ScanCommits(ctx, t.store, id, block.Next) {
+	enough := block.Placements + wanted
+	lastNeeded := block.Next + wanted - 1 // each commit has at least one placement
+	for commit, err := range store.ScanCommits(ctx, store.UpTo(t.store, lastNeeded), id, block.Next) {
 		if err != nil {
 			return err
 		}
@@ -119,6 +131,10 @@ func (t *tally) readBlock(ctx context.Context, id board.BlockID) error {
 		}
 		block.advance(latestMs)
 		t.unsaved += len(commit.Placements)
+		block.Placements += uint64(len(commit.Placements))
+		if block.Placements >= enough {
+			break
+		}
 	}
 	return nil
 }

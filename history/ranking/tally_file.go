@@ -17,6 +17,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -32,6 +33,8 @@ const (
 	saveRetryAfter = time.Minute
 	// syncBytes is how much is written between two syncs. One large sync would delay those of the store.
 	syncBytes = 4 << 20
+	// originReaders is how many blocks' origins are read at once. Each is a round trip to the store.
+	originReaders = 4
 )
 
 // errOutdated means that saved counts were made from another history than the store has.
@@ -86,16 +89,18 @@ func (t *tally) saveDue() bool {
 func (f tallyFile) origin(
 	ctx context.Context, st history.Reader, rule *history.Rule, header *fileHeader,
 ) (history.Origin, error) {
+	ids := slices.Sorted(maps.Keys(header.Blocks))
+	ofBlocks := make([]history.Origin, len(ids))
+	err := worker.InParallel(originReaders, len(ids), func(i int) (err error) {
+		lastCounted := max(header.Blocks[ids[i]].Next, 1) - 1
+		ofBlocks[i], err = history.JournalOrigin(ctx, st, store.Block(ids[i]), lastCounted)
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
 	origin := history.BoardOrigin(f.epoch).With(rule.Origin(header.Jobs))
-	for _, id := range slices.Sorted(maps.Keys(header.Blocks)) {
-		var lastCounted uint64
-		if next := header.Blocks[id].Next; next > 0 {
-			lastCounted = next - 1
-		}
-		ofBlock, err := history.JournalOrigin(ctx, st, store.Block(id), lastCounted)
-		if err != nil {
-			return 0, err
-		}
+	for _, ofBlock := range ofBlocks {
 		origin = origin.With(ofBlock)
 	}
 	ofGroups, err := history.JournalOrigin(ctx, st, store.Groups(), header.Follows.Version)

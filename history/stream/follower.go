@@ -171,9 +171,13 @@ type blockRead struct {
 func (f *Follower) readNew(ctx context.Context, block board.BlockID, wanted uint64) (blockRead, error) {
 	lastCopied := f.writer.versions[block]
 	lastNeeded := lastCopied + wanted // each commit has at least one placement
+	journals := store.UpTo(f.store, lastNeeded)
+	if f.copied[block] == 0 { // wanted includes what earlier followers have copied, so the read will reach the end
+		journals = f.store
+	}
 	var read blockRead
 	var orderMs int64
-	for commit, err := range store.Commits(ctx, store.UpTo(f.store, lastNeeded), block, lastCopied+1) {
+	for commit, err := range store.Commits(ctx, journals, block, lastCopied+1) {
 		if err != nil {
 			return read, fmt.Errorf("%v: %w", store.Block(block), err)
 		}

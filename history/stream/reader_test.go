@@ -29,7 +29,7 @@ func newStreamedEvent(t *testing.T, st store.Store) *streamedEvent {
 }
 
 func (e *streamedEvent) BlockCounts(ctx context.Context) (map[board.BlockID]uint64, error) {
-	return historytest.BlockVersions(ctx, e.Store), nil
+	return historytest.BlockCounts(ctx, e.Store), nil
 }
 
 // stream brings the event journal up to date, and returns its reader.
