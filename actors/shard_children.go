@@ -45,7 +45,8 @@ type parkedUser struct {
 	// waitingRow is the user's row if they had to wait for a turn, and otherwise nil. New settings can shorten that wait.
 	// Whatever changes the row on this node starts an actor first.
 	waitingRow *store.UserRow
-	// read is the row that was read for a session, if it stays valid. It spares the user's next placement a second read.
+	// read spares the user's next placement a read of the store. It is the row that the user's actor had,
+	// or one that was read for a session and stays valid.
 	read *user.RowRead
 }
 
@@ -123,10 +124,20 @@ func (a *shardActor) sweepIdle(ctx actor.Context, wallMs int64) {
 func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.MessageCount {
 		if len(m.Sessions) > 0 {
-			a.parked[m.User] = &parkedUser{sessions: m.Sessions, waitingRow: m.WaitingRow}
+			a.parked[m.User] = a.park(m)
 		}
 		a.stop(ctx, m.User)
 	}
+}
+
+// park returns what the shard keeps of an idle user's actor. A player who waits for a turn will probably place again.
+func (a *shardActor) park(m user.IdleReply) *parkedUser {
+	parked := &parkedUser{sessions: m.Sessions}
+	if m.WaitingRow != nil {
+		parked.read = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.WaitingRow, Kept: true}
+		parked.waitingRow = &parked.read.Row
+	}
+	return parked
 }
 
 // parkedRow contains the row of a user without an actor, read for some of their sessions. From: the store.

@@ -142,6 +142,34 @@ func TestSessionAndPlacementShareOneRead(t *testing.T) {
 	}
 }
 
+// Most players keep the page open between their turns. Their next placement needs no read, but a refusal does:
+// another owner may have accepted that placement (I3).
+func TestWaitingPlayerPlacesWithoutARead(t *testing.T) {
+	st := mem.NewShared(mem.NewData())
+	counted := &rowCounter{Store: st, key: "alice"}
+	change := func(c *Config) { c.Store, c.Node.Shared, c.Board.CooldownMs = counted, true, 20_000 }
+	withNode(t, st, change, func(n *testNode) {
+		readsAfter := func(wait time.Duration, place func()) int64 {
+			<-time.After(wait)
+			if n.node.Users.Load() != 0 {
+				t.Error("the user's actor still runs")
+			}
+			counted.reads.Store(0)
+			place()
+			return counted.reads.Load()
+		}
+		n.Connect(&recordingConn{}, "alice", "alice")
+		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
+		accepted := readsAfter(21*time.Second, func() { n.wantAccepted(n.place("alice", 2, 2, 3, 4)) })
+		refused := readsAfter(untilActorsStop, func() {
+			n.want(n.place("alice", 3, 3, 3, 4), board.VerdictRefused, board.CodeCooldown)
+		})
+		if accepted != 0 || refused != 1 {
+			t.Errorf("%d reads for a placement and %d for a refusal, want 0 and 1", accepted, refused)
+		}
+	})
+}
+
 // rowCounter counts the reads of one row.
 type rowCounter struct {
 	store.Store
