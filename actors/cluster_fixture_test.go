@@ -34,6 +34,7 @@ type member struct {
 	node        *testNode
 	address     string
 	incarnation uint64
+	version     string
 	serving     bool
 	joined      bool // it has said whether it serves
 	served      bool // it has served at some time
@@ -119,6 +120,7 @@ func (m *member) Peers() []Peer {
 			leaving := other.node != nil && other.node.Draining()
 			peers = append(peers, Peer{
 				Address: other.address, Incarnation: other.incarnation, Serving: other.serving, Leaving: leaving,
+				Version: other.version,
 			})
 		}
 	}

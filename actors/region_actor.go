@@ -3,7 +3,6 @@ package actors
 import (
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
@@ -167,7 +166,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 				env.Send(self, region.CommitDone{Block: block, Attempt: attempt, Result: r})
 			})
 		case region.Publish:
-			a.router.Publish(feed.PlacementsPublished(e.Message))
+			a.router.Publish(e)
 		case region.PublishChunks:
 			a.router.PublishChunks(e)
 		case region.NeedSettings:

@@ -4,6 +4,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 )
@@ -29,8 +30,21 @@ func (a *shardActor) readForJob(self *actor.PID) {
 		if a.node.Loading.Count() > 0 {
 			return // the feed would report a chunk that is still loading as empty
 		}
+		if a.feedMayLag() {
+			return
+		}
 		reply := func(i region.ChunkImage) { a.node.Env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }
 		a.router.ToFeed(feed.GetTiles{Chunk: e.Chunk, Reply: reply})
 	}
 	a.jobRead = nil
+}
+
+// feedLagMs is how long a placement that another node has committed normally takes, at most, to reach this node's feed.
+const feedLagMs = 2 * feed.TickMs
+
+// feedMayLag reports whether the feed may lack a placement that was accepted just before the newest job.
+// A clear would take that tile for blank, and leave it on the board.
+func (a *shardActor) feedMayLag() bool {
+	othersCommit := a.node.Network != nil && a.node.Role == node.RolePeer
+	return othersCommit && a.node.MonoMs()-a.jobStartedMs < feedLagMs
 }

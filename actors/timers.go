@@ -20,6 +20,9 @@ const (
 	idleTickMs  = 1000
 )
 
+// publishAhead is how long before a frame a node sends its placements to the other nodes. Later ones miss that frame.
+const publishAhead = 25 * time.Millisecond
+
 // activity tells a timer that an actor of its kind has work.
 type activity chan struct{}
 
@@ -49,14 +52,14 @@ func (s *System) startTimers() {
 		})
 		s.tickWhileActive(s.active.settings, always(settings.TickMs), func(int64) { env.Send(local.Settings, settings.Tick{}) })
 		if s.node.Network != nil {
-			s.every(router.PublishEveryMs, s.router.PublishToPeers)
+			s.repeat(s.atNextPublish, s.router.PublishToPeers)
 		}
 	}
 	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
 		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online()})
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
-	s.every(membership.HealthEveryMs, s.health.Check)
+	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)
 	s.timers.Go(s.health.KeepStoreContact)
 	s.timers.Go(s.health.WatchTimers)
 	if s.node.Network != nil {
@@ -72,6 +75,18 @@ func (s *System) feedPollMs() int64 {
 		return feed.PollMs
 	}
 	return feed.TickMs
+}
+
+// atNextPublish fires when the node should next send its committed placements to the other nodes.
+//
+// Each node sends to each other node, so these messages grow with the square of a cluster's size. Without a crowd,
+// all nodes make their frames at the same moments. One message shortly before each frame is then enough.
+// A crowd's frames have no fixed moments. An owner with edges has only one sender, and its crowd is on the edges.
+func (s *System) atNextPublish() <-chan time.Time {
+	if s.node.Role != node.RolePeer || s.feedPollMs() != feed.TickMs {
+		return atNextMultiple(router.PublishEveryMs)
+	}
+	return time.After(untilNextMultiple(time.Now().Add(publishAhead), feed.TickMs))
 }
 
 func always(ms int64) func() int64 { return func() int64 { return ms } }
@@ -103,14 +118,14 @@ func (s *System) tickWhileActive(active activity, everyMs func() int64, tick fun
 	})
 }
 
-// every calls do at an interval, until the node stops.
-func (s *System) every(ms int64, do func()) {
+// repeat calls do each time that the timer from next fires, until the node stops.
+func (s *System) repeat(next func() <-chan time.Time, do func()) {
 	s.timers.Go(func() {
 		for {
 			select {
 			case <-s.node.Ctx.Done():
 				return
-			case <-atNextMultiple(ms):
+			case <-next():
 				do()
 			}
 		}
@@ -119,6 +134,11 @@ func (s *System) every(ms int64, do func()) {
 
 // atNextMultiple fires when the time is next a multiple of ms. So timers fire together, and wake the process only once.
 func atNextMultiple(ms int64) <-chan time.Time {
-	now, every := time.Now(), time.Duration(ms)*time.Millisecond
-	return time.After(now.Truncate(every).Add(every).Sub(now))
+	return time.After(untilNextMultiple(time.Now(), ms))
+}
+
+// untilNextMultiple returns how long it takes from a time to the next multiple of ms.
+func untilNextMultiple(from time.Time, ms int64) time.Duration {
+	every := time.Duration(ms) * time.Millisecond
+	return from.Truncate(every).Add(every).Sub(from)
 }

@@ -96,8 +96,9 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	})
 	s.Captchas = captchas.NewUsedTokens(cfg.Store)
 	s.Groups = groups.Open(s.groupsConfig(&cfg))
-	s.Rankings = s.startRankings(&cfg)
-	s.Past = past.New(cfg.Store, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
+	followed := cfg.Reader.RecentCommits().View(cfg.Store) // for the services that read every new commit of the blocks
+	s.Rankings = s.startRankings(&cfg, followed)
+	s.Past = past.New(followed, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
 	s.Archive = site.NewLibrary(site.Config{
 		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Past: s.Past,
 		Corrections: s.People.Corrections,
@@ -110,7 +111,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
 		s.Workers.Start(s.Archive.Worker())
 		s.Workers.Start(s.Archive.ClosingWorker())
-		s.Workers.Start(stream.NewFollower(cfg.Store).Worker(cfg.Reader))
+		s.Workers.Start(stream.NewFollower(followed).Worker(cfg.Reader))
 	}
 	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards
 		s.Workers.Start(s.Delays.worker(cfg.Reader.RunsJobs))

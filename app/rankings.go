@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/history/ranking"
 	"github.com/placed-board/placed/history/ranking/score"
 	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/store"
 )
 
 // Rankings answers on every node. It asks the ranking.Ranker of the node that runs the jobs.
@@ -16,9 +17,9 @@ type Rankings struct {
 }
 
 // startRankings starts this node's Ranker. It counts only while the node runs the jobs.
-func (s *Services) startRankings(cfg *Config) *Rankings {
+func (s *Services) startRankings(cfg *Config, st store.Store) *Rankings {
 	ranker := ranking.NewRanker(ranking.Config{
-		Store: cfg.Store, Feed: cfg.Reader, Groups: rankedGroups{s.Groups, cfg.Reader.Settings},
+		Store: st, Feed: cfg.Reader, Groups: rankedGroups{s.Groups, cfg.Reader.Settings},
 		Epoch: cfg.Reader.Epoch(), CacheDir: cfg.CacheDir, Log: cfg.Log,
 	})
 	s.Workers.Start(ranker.Worker())

@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/recent"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -55,6 +56,8 @@ func (d *reader) message(kind messageKind) any {
 			m.Batches = append(m.Batches, d.published())
 		}
 		return m
+	case kindRecentCommits:
+		return d.recentCommits()
 	case kindImages:
 		return d.images()
 	case kindPull:
@@ -290,6 +293,14 @@ func (d *reader) published() feed.PlacementsPublished {
 			d.fail()
 		}
 		m.Tiles = append(m.Tiles, t)
+	}
+	return m
+}
+
+func (d *reader) recentCommits() (m RecentCommits) {
+	for n := d.count(); n > 0 && !d.bad; n-- {
+		ref := board.CommitRef{Block: d.block(), Version: d.uint()}
+		m.Commits = append(m.Commits, recent.Commit{CommitRef: ref, Value: []byte(d.text(store.CommitRowBytesMax))})
 	}
 	return m
 }

@@ -43,6 +43,7 @@ const (
 	kindAnsweredWithTurns
 	kindStatusWithTurns
 	kindWatcherShare
+	kindRecentCommits
 )
 
 // Encode returns the bytes of a message that crosses nodes. It panics on one that does not.
@@ -68,6 +69,9 @@ func Encode(message any) []byte {
 		for i := range m.Batches {
 			e.published(&m.Batches[i])
 		}
+	case RecentCommits:
+		e.kind(kindRecentCommits)
+		e.recentCommits(m)
 	case feed.BlockImages:
 		e.kind(kindImages)
 		e.images(m)
@@ -262,6 +266,15 @@ func (e *writer) published(m *feed.PlacementsPublished) {
 		e.b = append(e.b, byte(t.Chunk.IndexInBlock()), byte(t.Colour), byte(t.Kind), byte(t.Tile), byte(t.Tile>>8))
 		e.uint(t.Sequence)
 		e.text(string(t.User))
+	}
+}
+
+func (e *writer) recentCommits(m RecentCommits) {
+	e.count(len(m.Commits))
+	for _, commit := range m.Commits {
+		e.uint(uint64(commit.Block))
+		e.uint(commit.Version)
+		e.text(string(commit.Value))
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/recent"
 )
 
 var updateEnvelopes = flag.Bool("update-envelopes", false, "rewrite testdata/envelopes.txt")
@@ -70,8 +71,11 @@ func envelopeCases() map[string]any {
 		"images": feed.BlockImages{Block: tile.Block(), Version: 3, Chunks: []region.ChunkImage{
 			{Chunk: tile.Block().Chunk(0), Sequence: 9, Tiles: &narrow}, {Chunk: chunk, Sequence: 10, Tiles: &wide},
 		}},
-		"left":     user.ShardReleased{Shard: 64},
-		"pull":     region.PullBlock{Block: tile.Block(), From: "h:1"},
+		"left": user.ShardReleased{Shard: 64},
+		"pull": region.PullBlock{Block: tile.Block(), From: "h:1"},
+		"commits": RecentCommits{Commits: []recent.Commit{
+			{CommitRef: board.CommitRef{Block: 3, Version: 300}, Value: []byte("entry")},
+		}},
 		"watchers": WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
@@ -125,8 +129,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindWatcherShare) {
-		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindWatcherShare)
+	if len(cases) > 0 || len(kinds) != int(kindRecentCommits) {
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindRecentCommits)
 	}
 }
 

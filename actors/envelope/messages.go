@@ -9,14 +9,19 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/recent"
 	"github.com/placed-board/placed/wire"
 )
 
 // These messages exist only between nodes. Member.Deliver turns them into messages for actors.
 
-// PublishedBatches contains what the regions of one node have committed lately. From: a node, one message for each other node every publishEveryMs.
-// To: the feed.
+// PublishedBatches contains what the regions of one node have committed lately.
+// From: a node, at least once a frame. To: the feed of each other node.
 type PublishedBatches struct{ Batches []feed.PlacementsPublished }
+
+// RecentCommits contains the journal entries of the PublishedBatches that follows it. To: the node that runs the jobs.
+// Releases up to 0.5.0 cannot decode it, so only a node of the sender's own version gets it.
+type RecentCommits struct{ Commits []recent.Commit }
 
 // NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type NodeStatus struct {

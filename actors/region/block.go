@@ -290,9 +290,10 @@ func (b *Block) placement(entry *queueEntry, nth uint64) board.Placement {
 }
 
 func (b *Block) commitDone(wallMs int64, m CommitDone) {
+	sent := b.commits.InFlight
 	switch b.commits.Result(m.Attempt, m.Result) {
 	case partition.OutcomeCommitted:
-		b.committed(wallMs)
+		b.committed(wallMs, sent.Rows[0].Value)
 	case partition.OutcomeConflict:
 		b.lostConflict(wallMs, m.Result.Head)
 	case partition.OutcomeNone:
@@ -300,12 +301,14 @@ func (b *Block) commitDone(wallMs int64, m CommitDone) {
 }
 
 // committed updates the state after the store has accepted the commit. It answers the shards and publishes the placements.
-func (b *Block) committed(wallMs int64) {
+// entry is the commit's row in the journal.
+func (b *Block) committed(wallMs int64, entry []byte) {
 	if err := b.state.Apply(b.commits.Version, &b.sealed); err != nil {
 		panic(err) // a bug: the commit does not follow from the state
 	}
 	// The feed hears first, so that it has a placement once the shard counts it as done. Jobs rely on that.
-	b.emit(Publish{Committed{Block: b.id, Version: b.commits.Version, Tiles: publishedTiles(b.sealed.Placements)}})
+	committed := Committed{Block: b.id, Version: b.commits.Version, Tiles: publishedTiles(b.sealed.Placements)}
+	b.emit(Publish{Message: committed, Entry: entry})
 	b.confirmSealed()
 	b.headCheck.RecordCommit(wallMs, b.node.Shared)
 	b.sinceSnapshot += len(b.sealedEntries)

@@ -125,7 +125,10 @@ type MakeCommit struct {
 type DropSlot struct{}
 
 // Publish sends committed placements to the feed.
-type Publish struct{ Message Committed }
+type Publish struct {
+	Message Committed
+	Entry   []byte // the commit, as the journal holds it
+}
 
 // PublishChunks sends a block's chunks to the feed of the node that asked, or to this node's if To is "".
 type PublishChunks struct {

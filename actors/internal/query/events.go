@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history/stream"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/recent"
 )
 
 // EventsEnd returns the number of the row that the event journal gets next, or 0 if the journal has not started yet.
@@ -43,6 +44,9 @@ func (r *Reader) JobsNode() string { return r.router.Ownership.ShardOwner(board.
 
 // RunsJobs implements stream.Feed.
 func (r *Reader) RunsJobs() bool { return r.router.OwnsShard(board.OpsShard) }
+
+// RecentCommits returns the commits of blocks that the node has in memory.
+func (r *Reader) RecentCommits() *recent.Commits { return &r.router.Recent }
 
 // FrameNumber implements stream.Feed.
 func (r *Reader) FrameNumber() uint64 { return r.node.FrameNumber.Load() }

@@ -5,12 +5,16 @@ import (
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store/recent"
 )
 
 // Bounds of publishing.
 const (
 	// PublishEveryMs is how long committed placements wait so that more can travel in the same message to the other nodes.
+	// A cluster without a crowd sends only once a frame instead.
 	PublishEveryMs = 50
 	// unpublishedMax is how many placements can wait for that. More are dropped and counted; the next status lets the other nodes fetch them.
 	unpublishedMax = 50_000
@@ -22,24 +26,36 @@ const (
 type unpublished struct {
 	mu      sync.Mutex // guards the fields below
 	batches []feed.PlacementsPublished
+	commits []recent.Commit // of those batches, for the node that runs the jobs
 	counts  []feed.BlockCount
 	tiles   int
 }
 
 // Publish sends committed placements to the feed of every node. It queues them for the other nodes first. Otherwise this node's status
 // could count a placement that they have not received, and they would fetch the whole block.
-func (r *Router) Publish(m feed.PlacementsPublished) {
-	if r.node.Network != nil {
-		r.unpublished.mu.Lock()
-		if r.unpublished.tiles+len(m.Tiles) <= unpublishedMax {
-			r.unpublished.batches = append(r.unpublished.batches, m)
-			r.unpublished.tiles += len(m.Tiles)
-		} else {
-			r.node.Metrics.Envelopes.WithLabelValues("deltas_full").Inc()
-		}
-		r.unpublished.mu.Unlock()
+func (r *Router) Publish(e region.Publish) {
+	m := feed.PlacementsPublished(e.Message)
+	commit := recent.Commit{CommitRef: board.CommitRef{Block: m.Block, Version: m.Version}, Value: e.Entry}
+	if r.node.Self.Shared && r.OwnsShard(board.OpsShard) {
+		r.Recent.Add(commit)
+	}
+	if r.node.Network != nil && !r.unpublished.add(m, commit) {
+		r.node.Metrics.Envelopes.WithLabelValues("deltas_full").Inc()
 	}
 	r.ToFeed(m)
+}
+
+// add queues a commit and its placements. It returns false if the queue is full.
+func (u *unpublished) add(m feed.PlacementsPublished, commit recent.Commit) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.tiles+len(m.Tiles) > unpublishedMax {
+		return false
+	}
+	u.batches = append(u.batches, m)
+	u.commits = append(u.commits, commit)
+	u.tiles += len(m.Tiles)
+	return true
 }
 
 // PublishChunks sends the chunks of a block to the feed that asked, or to this node's. The other nodes learn from the next status how many
@@ -66,15 +82,35 @@ func (r *Router) PublishChunks(e region.PublishChunks) {
 // PublishToPeers sends the waiting placements, in one message to each node.
 func (r *Router) PublishToPeers() {
 	r.unpublished.mu.Lock()
-	batches, counts := r.unpublished.batches, r.unpublished.counts
-	r.unpublished.batches, r.unpublished.counts, r.unpublished.tiles = nil, nil, 0
+	batches, commits, counts := r.unpublished.batches, r.unpublished.commits, r.unpublished.counts
+	r.unpublished.batches, r.unpublished.commits, r.unpublished.counts, r.unpublished.tiles = nil, nil, nil, 0
 	r.unpublished.mu.Unlock()
 	if len(batches) > 0 {
+		r.shareCommits(commits) // first, so that the jobs node has them when its feed counts them
 		r.ToPeers(envelope.PublishedBatches{Batches: batches})
 	}
 	if len(counts) > 0 {
 		r.ToPeers(envelope.NodeStatus{SettingsVersion: r.node.Rules().Version(), Blocks: counts})
 	}
+}
+
+// shareCommits sends commits to the node that runs the jobs. If they do not arrive, it reads them from the store.
+func (r *Router) shareCommits(commits []recent.Commit) {
+	self, jobsNode := r.node.Self.Address, r.Ownership.ShardOwner(board.OpsShard)
+	peers := r.node.Network.Peers()
+	if jobsNode != "" && jobsNode != self && versionOf(peers, jobsNode) == versionOf(peers, self) {
+		r.node.Network.Send(jobsNode, envelope.Encode(envelope.RecentCommits{Commits: commits}))
+	}
+}
+
+// versionOf returns the version of a member's program, or "" if there is no such member.
+func versionOf(peers []node.Peer, address string) string {
+	for _, peer := range peers {
+		if peer.Address == address {
+			return peer.Version
+		}
+	}
+	return ""
 }
 
 // ToPeers sends a message to every other member.

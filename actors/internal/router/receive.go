@@ -31,6 +31,8 @@ func (r *Router) Receive(message any) {
 		for _, batch := range m.Batches {
 			r.ToFeed(batch)
 		}
+	case envelope.RecentCommits:
+		r.Recent.Add(m.Commits...)
 	case feed.BlockImages:
 		r.ToFeed(m)
 	case region.PullBlock:

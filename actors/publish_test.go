@@ -1,0 +1,87 @@
+package actors
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// withTwoNodes runs a test in a settled cluster. at is a blank tile whose block belongs to the other node.
+func withTwoNodes(t *testing.T, do func(t *testing.T, jobsNode, other *member, at board.Point)) {
+	synctest.Test(t, func(t *testing.T) {
+		network := newTestNet()
+		jobsNode, other := network.start(t, "a:1", noCooldown), network.start(t, "b:1", noCooldown)
+		<-time.After(5 * time.Second)
+		if other.node.RunsJobs() {
+			jobsNode, other = other, jobsNode
+		}
+		var at board.Point
+		for i := 0; !other.node.router.OwnsBlock(at.Block()); i++ {
+			at = board.Point{X: i % 3 * board.BlockSize, Y: i / 3 * board.BlockSize}
+		}
+		do(t, jobsNode, other, at)
+	})
+}
+
+// Otherwise the event stream, the rankings and the past each read every commit from Cassandra.
+// A node of another release could not decode the message, and would count and log an error.
+func TestJobsNodeGetsTheCommitsOfItsOwnRelease(t *testing.T) {
+	for version, wantKept := range map[string]bool{"": true, "0.5.0": false} {
+		withTwoNodes(t, func(t *testing.T, jobsNode, other *member, at board.Point) {
+			jobsNode.net.locked(func() { jobsNode.version = version })
+			other.node.wantAccepted(other.node.place("ann", 1, 1, at.X, at.Y))
+			<-time.After(time.Second)
+			firstEntry := func(st store.Store) []byte {
+				for entry := range st.Journal(t.Context(), store.Block(at.Block()), 1) {
+					return entry.Value
+				}
+				return nil
+			}
+			inMemory := firstEntry(jobsNode.node.RecentCommits().View(mem.New()))
+			if kept := bytes.Equal(inMemory, firstEntry(other.node.node.Store)); kept != wantKept {
+				t.Errorf("version %q: the jobs node has %x in memory", version, inMemory)
+			}
+		})
+	}
+}
+
+// Nodes send their placements only once a frame. That must not cost the viewers of other nodes a frame.
+func TestPlacementsReachOtherNodesForTheNextFrame(t *testing.T) {
+	withTwoNodes(t, func(t *testing.T, jobsNode, other *member, at board.Point) {
+		for turn := uint64(1); turn <= 5; turn++ {
+			<-atNextMultiple(feed.TickMs)
+			<-time.After(feed.TickMs / 2 * time.Millisecond)
+			other.node.wantAccepted(other.node.place("ann", turn, turn, at.X, at.Y))
+			<-atNextMultiple(feed.TickMs)
+			synctest.Wait()
+			wasIdle := turn == 1
+			if shown, _, _, _ := jobsNode.node.ChunkImage(at.Chunk()); shown != turn && !wasIdle {
+				t.Errorf("the next frame shows %d of %d placements", shown, turn)
+			}
+		}
+	})
+}
+
+// A clear plans from the jobs node's copy of the board, which lags behind the other nodes' blocks.
+func TestClearRemovesATileThatWasJustAccepted(t *testing.T) {
+	withTwoNodes(t, func(t *testing.T, jobsNode, other *member, at board.Point) {
+		for i := range 5 {
+			other.node.wantAccepted(other.node.place(fmt.Sprint("user", i), 1, 1, at.X, at.Y))
+			tile := board.Rect{X: at.X, Y: at.Y, Width: 1, Height: 1}
+			if _, err := jobsNode.node.Clear(t.Context(), tile, "op", "test"); err != nil {
+				t.Fatal(err)
+			}
+			<-time.After(3 * time.Second)
+			if details, err := other.node.Tile(t.Context(), at); err != nil || details.Colour != 0 {
+				t.Fatalf("after clear %d: %+v, %v", i, details, err)
+			}
+		}
+	})
+}
