@@ -62,6 +62,8 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, 
 			if _, places := m.(user.PlaceTile); places { // a ban or news from the outbox can mean that the row is outdated
 				c.read = parked.read
 			}
+			// The sessions come first, and make the actor ask for its row. So it knows that the row is older than the
+			// placement. On a shared store, it then reads the row again before it refuses (I3).
 			for _, session := range parked.sessions {
 				c.messages++
 				ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.node.Rules()})
@@ -134,7 +136,7 @@ func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 func (a *shardActor) park(m user.IdleReply) *parkedUser {
 	parked := &parkedUser{sessions: m.Sessions}
 	if m.WaitingRow != nil {
-		parked.read = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.WaitingRow, Kept: true}
+		parked.read = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.WaitingRow}
 		parked.waitingRow = &parked.read.Row
 	}
 	return parked

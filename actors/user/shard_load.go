@@ -140,7 +140,7 @@ func (s *Shard) rowRead(wallMs int64, m RowRead) {
 		s.rowRequests = append(s.rowRequests, retry) // at the next ShardTick
 		return
 	}
-	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Kept: m.Kept, Rules: s.rules}
+	loaded := RowLoaded{Generation: s.generation, Instance: changes.instance, Row: m.Row, Rules: s.rules}
 	row := &loaded.Row
 	// The store may already show the commit in flight. The user actor must not see that before the shard knows its outcome.
 	latest := s.newestEntry[m.User]

@@ -27,7 +27,6 @@ type RowRead struct {
 	User       board.UserID
 	Row        store.UserRow
 	Failed     bool
-	Kept       bool // the row comes from the memory of the user's previous actor instead
 }
 
 // ShardSlotGranted gives the shard a store slot. From: the node's slots. Answer: MakeShardCommit or DropShardSlot.

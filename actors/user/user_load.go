@@ -59,9 +59,6 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 	case p != nil:
 		u.placing = &placing{turn: p.Turn, nonce: p.Nonce, at: p.At, colour: p.Colour}
 	}
-	if m.Kept {
-		before = 0 // the row is older than all these requests
-	}
 	u.serveAll(wallMs, waiting, before, m.Rules)
 	if u.loaded {
 		u.sendStatusToAll(wallMs, m.Rules)

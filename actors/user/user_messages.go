@@ -65,7 +65,6 @@ type RowLoaded struct {
 	Row                 store.UserRow       // zero for a new user; includes bans that are being recorded
 	AwaitsBlock         bool                // the row's placement is recorded, but not on the board yet
 	UnrecordedPlacement *store.OutboxRecord // a newer placement that an earlier actor of this user asked for, not recorded yet
-	Kept                bool                // as in RowRead. Another owner may have changed the row since
 	Failed              bool                // the store could not be read; the shard tries again
 	Rules               *partition.Rules
 }
