@@ -206,6 +206,9 @@ func (p *painter) playersBy(partitionOf func(board.UserID) store.Partition) map[
 
 // writeRows writes a row for each player into a partition that is no journal, and then its head.
 func (p *painter) writeRows(ctx context.Context, to store.Partition, head store.Head, players []int, rowOf func(int) store.Row) error {
+	if len(players) == 0 && head.Version == 0 {
+		return nil // Cassandra refuses an empty part
+	}
 	rows := make([]store.Row, len(players))
 	for i, player := range players {
 		rows[i] = rowOf(player)
