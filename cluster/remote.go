@@ -33,9 +33,6 @@ const (
 	packetType   = "google.protobuf.BytesValue"
 )
 
-// receiverThroughput is how many packets the receiver handles before it lets other goroutines run.
-const receiverThroughput = 300
-
 // windowBytes is gRPC's flow-control window. It is fixed, because gRPC tunes a dynamic one with a ping for nearly every packet. That would triple
 // the writes between nodes.
 const windowBytes = 1 << 20
@@ -80,9 +77,7 @@ func (c *Cluster) tryStartRemote() (err error) {
 	// This actor system has a single receiver, so that other nodes can reach nothing else.
 	log := slog.New(warningsOnly{c.config.Logger.Handler()})
 	c.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return log }))
-	// It runs on the goroutine that has read the packet. Starting another one would cost more than its work.
-	receiver := actor.PropsFromFunc(c.receive, actor.WithDispatcher(actor.NewSynchronizedDispatcher(receiverThroughput)))
-	if _, err := c.system.Root.SpawnNamed(receiver, receiverName); err != nil {
+	if _, err := c.system.Root.SpawnNamed(actor.PropsFromFunc(c.receive), receiverName); err != nil {
 		return fmt.Errorf("cluster: %w", err)
 	}
 	c.system.EventStream.Subscribe(func(event any) {
@@ -123,6 +118,7 @@ func (c *Cluster) serverOptions() []grpc.ServerOption {
 		grpc.MaxRecvMsgSize(messageBytesMax), grpc.StaticStreamWindowSize(windowBytes), grpc.StaticConnWindowSize(windowBytes),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveEvery, Timeout: keepaliveTimeout}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveEvery / 2, PermitWithoutStream: true}),
+		grpc.ConnectionTimeout(linkTimeout), // a node that stops waits for unfinished handshakes, by default for 2 minutes
 		grpc.StreamInterceptor(c.checkStream), grpc.UnaryInterceptor(c.refuseUnaryCall), grpc.UnknownServiceHandler(c.handleCall),
 	}
 	if c.config.TLS != nil {

@@ -133,9 +133,25 @@ func (s *Store) Close() error {
 	s.running.Wait()
 	if !closed {
 		s.prober.stop()
-		s.session.Close()
+		s.closeSession()
 	}
 	return nil
+}
+
+// driverCloseMax is how long Close waits for the driver. The driver then goes on closing in the background.
+const driverCloseMax = 2 * time.Second
+
+// closeSession bounds the driver's Close, which waits for a reconnection that is under way, and can block for ever.
+func (s *Store) closeSession() {
+	closed := make(chan struct{})
+	go func() {
+		s.session.Close()
+		close(closed)
+	}()
+	select {
+	case <-closed:
+	case <-time.After(driverCloseMax):
+	}
 }
 
 // Capabilities implements store.Store.
