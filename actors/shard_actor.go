@@ -32,7 +32,7 @@ type shardActor struct {
 	// Only the ops shard uses these (see shard_jobs.go).
 	jobRead           user.ShardEffect // a read that has to wait, or nil
 	jobsAwaitSettings uint64           // jobs read nothing until all shards have settled on this version; 0 once they have
-	jobStartedMs      int64            // when the newest job was requested, on the monotonic clock
+	settledMs         int64            // when they had settled, on the monotonic clock
 }
 
 func newShardActor(index int, s *shells) *shardActor {
@@ -94,7 +94,6 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		}
 		if _, ok := m.(user.StartJob); ok {
 			a.jobsAwaitSettings = a.node.Rules().Version()
-			a.jobStartedMs = a.node.MonoMs()
 		}
 		a.updateHealth(ctx, wallMs, trusted)
 		generation := a.core.Generation()

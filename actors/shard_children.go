@@ -62,8 +62,8 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, 
 			if _, places := m.(user.PlaceTile); places { // a ban or news from the outbox can mean that the row is outdated
 				c.read = parked.read
 			}
-			// The sessions come first, and make the actor ask for its row. So it knows that the row is older than the
-			// placement. On a shared store, it then reads the row again before it refuses (I3).
+			// Register the sessions first, so that the actor requests its row before the placement arrives.
+			// On a shared store, the actor then reads the row again before it refuses that placement (I3).
 			for _, session := range parked.sessions {
 				c.messages++
 				ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.node.Rules()})

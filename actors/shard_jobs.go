@@ -19,10 +19,13 @@ func (a *shardActor) readForJob(self *actor.PID) {
 	if a.jobRead == nil {
 		return
 	}
-	if a.jobsAwaitSettings != 0 && !a.node.Shards.Settled(a.jobsAwaitSettings) {
-		return
+	if a.jobsAwaitSettings != 0 {
+		if !a.node.Shards.Settled(a.jobsAwaitSettings) {
+			return
+		}
+		a.jobsAwaitSettings = 0
+		a.settledMs = a.node.MonoMs()
 	}
-	a.jobsAwaitSettings = 0
 	if e, ok := a.jobRead.(user.NeedPlan); ok {
 		a.store.PlanChunk(self, e)
 	}
@@ -39,12 +42,12 @@ func (a *shardActor) readForJob(self *actor.PID) {
 	a.jobRead = nil
 }
 
-// feedLagMs is how long a placement that another node has committed normally takes, at most, to reach this node's feed.
+// feedLagMs is how long a clear waits for the placements of other nodes. They send those at least once a frame.
 const feedLagMs = 2 * feed.TickMs
 
-// feedMayLag reports whether the feed may lack a placement that was accepted just before the newest job.
+// feedMayLag reports whether the feed may lack a placement that was accepted just before the shards settled.
 // A clear would take that tile for blank, and leave it on the board.
 func (a *shardActor) feedMayLag() bool {
 	othersCommit := a.node.Network != nil && a.node.Role == node.RolePeer
-	return othersCommit && a.node.MonoMs()-a.jobStartedMs < feedLagMs
+	return othersCommit && a.node.MonoMs()-a.settledMs < feedLagMs
 }

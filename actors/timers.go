@@ -81,7 +81,7 @@ func (s *System) feedPollMs() int64 {
 //
 // Each node sends to each other node, so these messages grow with the square of a cluster's size. Without a crowd,
 // all nodes make their frames at the same moments. One message shortly before each frame is then enough.
-// A crowd's frames have no fixed moments. An owner with edges has only one sender, and its crowd is on the edges.
+// A crowd's frames have no fixed moments. An owner of edges is the only sender, and its edges may have a crowd.
 func (s *System) atNextPublish() <-chan time.Time {
 	if s.node.Role != node.RolePeer || s.feedPollMs() != feed.TickMs {
 		return atNextMultiple(router.PublishEveryMs)

@@ -16,7 +16,7 @@ import (
 // These messages exist only between nodes. Member.Deliver turns them into messages for actors.
 
 // PublishedBatches contains what the regions of one node have committed lately.
-// From: a node, at least once a frame. To: the feed of each other node.
+// From: a node with new commits. To: the feed of each other node.
 type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
 // RecentCommits contains the journal entries of the PublishedBatches that follows it. To: the node that runs the jobs.

@@ -10,7 +10,7 @@ import (
 const (
 	// tailMarksMax is about how many marks a full tail has.
 	tailMarksMax = 64
-	// marksPerSave is after how many new marks a block saves its index file. A start reads only the later commits.
+	// marksPerSave is the number of new marks between two saves of the index file. A start reads only later commits.
 	marksPerSave = 4
 )
 

@@ -14,10 +14,11 @@ type blockProgress struct {
 	// from First on. A mark is the latest time in its commits or before them, so the marks never decrease.
 	LatestMs []int64
 
-	// Placements is how many placements the commits before Next have, at least. Files of 0.5.0 say 0.
+	// Placements is how many placements the commits before Next have, at least.
+	// It is 0 after loading a file of release 0.5.0.
 	Placements uint64
 
-	caughtUp bool     // catchUp has dealt with the block since the tally was opened
+	caughtUp bool     // the block's new commits were counted at least once since the tally was opened
 	recount  *recount // nil unless the block is stale
 }
 

@@ -67,7 +67,8 @@ func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
 }
 
 // ReadRowForSession reads a user's row for a new session, and sends a shard the message that wrap makes of it.
-// On a shared store, this read may miss a commit that is under way. It only gives the session its first status there.
+// On a shared store, this read may miss a commit that is under way. No placement relies on it: it only
+// gives sessions their status.
 func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
 	rows := store.Confirmed(s.node.Store)
 	s.call(s.sessionReads, to, func() any { return wrap(s.readRow(rows, generation, userID)) })
