@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/gorilla/websocket"
 
@@ -71,6 +72,9 @@ type socketPlacer struct {
 	fallback            httpPlacer      // the page then polls, and places over HTTP
 }
 
+// answerTimeout is how long a player waits on a websocket before sending a placement again, as the page does.
+const answerTimeout = 5 * time.Second
+
 var dialer = websocket.Dialer{Subprotocols: []string{client.Subprotocol}, ReadBufferSize: 512, WriteBufferSize: 128}
 
 func (s *socketPlacer) connect(ctx context.Context) error {
@@ -84,8 +88,7 @@ func (s *socketPlacer) connect(ctx context.Context) error {
 		return err
 	}
 	s.conn = conn
-	deadline, _ := ctx.Deadline()
-	return conn.SetReadDeadline(deadline)
+	return nil
 }
 
 func (s *socketPlacer) close() {
@@ -100,6 +103,9 @@ func (s *socketPlacer) place(ctx context.Context, p wire.Place) (board.PlaceOutc
 		return s.fallback.place(ctx, p)
 	}
 	err := s.connect(ctx)
+	if err == nil {
+		err = s.conn.SetReadDeadline(time.Now().Add(answerTimeout))
+	}
 	if err == nil {
 		err = s.conn.WriteMessage(websocket.BinaryMessage, wire.AppendClient(nil, &p))
 	}

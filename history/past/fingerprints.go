@@ -26,12 +26,6 @@ func (p *Past) Fingerprints(
 	if err != nil {
 		return nil, false, err
 	}
-	return p.fingerprintsOf(ctx, q)
-}
-
-func (p *Past) fingerprintsOf(
-	ctx context.Context, q *query,
-) (fingerprints map[board.BlockID]uint64, settled bool, err error) {
 	read := func(b *block) (blockResult, error) {
 		visibility, err := p.rules.Visibility(ctx)
 		if err != nil {
@@ -40,7 +34,7 @@ func (p *Past) fingerprintsOf(
 		if err := b.updatePatches(ctx, p.affected); err != nil {
 			return blockResult{}, err
 		}
-		return blockResult{fingerprint: b.visibleFingerprint(visibility, q.atMs)}, nil
+		return blockResult{fingerprint: b.visibleFingerprint(visibility, atMs)}, nil
 	}
 	fingerprints = make(map[board.BlockID]uint64, len(q.blocks))
 	err = p.run(ctx, q, read, func(id board.BlockID, result blockResult) {

@@ -55,13 +55,8 @@ func (p *Past) catchUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	q, err := p.newPublicQuery(ctx, nowMs, settings.Bounds())
-	if err != nil {
-		return err
-	}
-	q.readers = workerReaders
 	// Asking for the fingerprints makes each block read its new commits, and update its patches.
-	if _, _, err := p.fingerprintsOf(ctx, q); err != nil {
+	if _, _, err := p.Fingerprints(ctx, nowMs, settings.Bounds()); err != nil {
 		return err
 	}
 	p.affected.forget()
