@@ -37,12 +37,13 @@ func JournalOrigin(ctx context.Context, st store.Journals, p store.Partition, ve
 		if err != nil {
 			return 0, fmt.Errorf("%v: %w", p, err)
 		}
-		return entryOrigin(entry), nil
+		return EntryOrigin(entry), nil
 	}
 	return 0, nil
 }
 
-func entryOrigin(entry store.JournalEntry) Origin {
+// EntryOrigin returns the origin of a journal up to one of its entries.
+func EntryOrigin(entry store.JournalEntry) Origin {
 	content := Origin(xxhash.Sum64(entry.Value))
 	return Origin(entry.Version).With(content)
 }

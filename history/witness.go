@@ -100,7 +100,7 @@ func (w *Witness) seeEntry(p store.Partition, entry store.JournalEntry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if entry.Version > w.journals[p].version {
-		w.journals[p] = seenEntry{version: entry.Version, origin: entryOrigin(entry)}
+		w.journals[p] = seenEntry{version: entry.Version, origin: EntryOrigin(entry)}
 	}
 }
 

@@ -47,6 +47,7 @@ func (j journalsUpTo) Journal(ctx context.Context, p Partition, from uint64) ite
 type JournalCommit struct {
 	Version uint64
 	BlockCommit
+	Encoded []byte // as the journal holds it. Only ScanCommits sets it
 }
 
 // Commits yields the commits of a block's journal from a version on. It stops after the first error.
@@ -71,7 +72,8 @@ func ScanCommits(ctx context.Context, st Journals, b board.BlockID, from uint64)
 	return func(yield func(*JournalCommit, error) bool) {
 		var c JournalCommit
 		for entry, err := range st.Journal(ctx, Block(b), from) {
-			if c.Version = entry.Version; err == nil {
+			c.Version, c.Encoded = entry.Version, entry.Value
+			if err == nil {
 				if err = c.decode(entry.Value); err != nil {
 					err = fmt.Errorf("commit %d: %w", c.Version, err)
 				}

@@ -18,6 +18,17 @@ type Replayable interface {
 // ReplayBlock returns a block's state from its newest usable snapshot and the journal after it, and the snapshot's version.
 // It skips a snapshot that does not decode: an older one, or the whole journal, gives the same state.
 func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockState, uint64, error) {
+	return replay(ctx, st, st, id)
+}
+
+// ReplayBlockTo is like ReplayBlock, but reads the journal only up to a version, which is cheaper (see UpTo).
+// The state is newer than that version if the snapshot is.
+func ReplayBlockTo(ctx context.Context, st Replayable, id board.BlockID, version uint64) (*BlockState, error) {
+	state, _, err := replay(ctx, st, UpTo(st, version), id)
+	return state, err
+}
+
+func replay(ctx context.Context, st Replayable, journals Journals, id board.BlockID) (*BlockState, uint64, error) {
 	state, snapshot := NewBlockState(), uint64(0)
 	for maxVersion := uint64(math.MaxUint64); maxVersion > 0; {
 		found, err := st.Snapshot(ctx, id, maxVersion)
@@ -33,7 +44,7 @@ func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockSt
 		}
 		maxVersion = found.Version - 1
 	}
-	for commit, err := range ScanCommits(ctx, st, id, state.Version+1) {
+	for commit, err := range ScanCommits(ctx, journals, id, state.Version+1) {
 		if err == nil {
 			err = state.Apply(commit.Version, &commit.BlockCommit)
 		}

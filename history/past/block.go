@@ -36,7 +36,8 @@ type block struct {
 	tail          store.Segment // the commits after the last checkpoint
 	tailClip      clip
 	tailMarks     []tailMark
-	readUpTo      watermark // the block has read all placements that this watermark includes
+	tailOrigin    history.Origin // of the journal up to the tail's last commit
+	readUpTo      watermark      // the block has read all placements that this watermark includes
 	patches       blockPatches
 	indexOutdated bool // the block's index file lacks a segment, a job, a patch or much of the tail
 	clipsChecked  int  // the segments before this one are known to have a clip file
@@ -77,11 +78,7 @@ func (b *block) readTail(ctx context.Context) (restarted bool, err error) {
 		if storeRefused || b.tailClip.count < b.step {
 			continue
 		}
-		origin, err := b.originOf(ctx, b.tail.Version)
-		if err != nil {
-			return false, err
-		}
-		full := segment{Segment: b.tail, Origin: origin}
+		full := segment{Segment: b.tail, Origin: b.tailOrigin}
 		// If this write fails, writeMissingClip tries again.
 		_ = b.files.write(ctx, b.clipFile(len(b.segments), full), b.tailClip.bytes)
 
@@ -190,6 +187,11 @@ func (b *block) checkpointVersion(n int) uint64 {
 // originOf returns the origin of the block's journal up to a version.
 func (b *block) originOf(ctx context.Context, version uint64) (history.Origin, error) {
 	return history.JournalOrigin(ctx, b.store, store.Block(b.id), version)
+}
+
+// replay returns a state of the block that includes at least the tail.
+func (b *block) replay(ctx context.Context) (*store.BlockState, error) {
+	return store.ReplayBlockTo(ctx, b.store, b.id, b.tail.Version)
 }
 
 // eachPlacement visits the placements of the commits after one version, up to and including another.

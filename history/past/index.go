@@ -29,7 +29,7 @@ func (b *block) load(ctx context.Context) error {
 	b.patches = index.Patches
 	b.startTail(&lastCheckpoint)
 	if index.Tail != nil {
-		b.restoreTail(index.Tail)
+		b.restoreTail(index.Tail, index.Origin)
 	}
 	if _, err := b.readNewCheckpoints(ctx); err != nil {
 		return err
@@ -71,12 +71,8 @@ func (b *block) saveIndex(ctx context.Context) {
 	if !b.indexOutdated || !b.files.writable(ctx) {
 		return
 	}
-	origin, err := b.originOf(ctx, b.tail.Version)
-	if err != nil {
-		return
-	}
 	index := blockIndex{
-		Segments: b.segments, Tail: b.saveTail(), Patches: b.patches, Version: b.tail.Version, Origin: origin,
+		Segments: b.segments, Tail: b.saveTail(), Patches: b.patches, Version: b.tail.Version, Origin: b.tailOrigin,
 	}
 	var content bytes.Buffer
 	if err := gob.NewEncoder(&content).Encode(index); err != nil {

@@ -18,7 +18,8 @@ import (
 const (
 	localReaders  = 2  // with the embedded store, more would only take processors from placements
 	sharedReaders = 16 // with a store that several nodes share, the readers mostly wait for the network
-	workerReaders = 2  // nobody waits for the worker, and a burst of its reads would delay placements
+	// After a job, all nodes update their past at the same moment. More reads than this would delay placements.
+	queryReadersMax = 4
 )
 
 // SettingsHistory returns every version of the board's settings, oldest first.

@@ -52,7 +52,7 @@ func (b *block) readHistories(
 	var state *store.BlockState // only the tiles without an anchor need it
 	if len(anchors) < len(finders) {
 		var err error
-		state, _, err = store.ReplayBlock(ctx, b.store, b.id)
+		state, err = b.replay(ctx)
 		if err != nil {
 			return err
 		}

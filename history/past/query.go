@@ -31,7 +31,7 @@ func (p *Past) newQuery(ctx context.Context, atMs int64, area board.Rect) (*quer
 	if err != nil {
 		return nil, err
 	}
-	return &query{atMs: atMs, blocks: blocks, watermark: mark, readers: p.readers}, nil
+	return &query{atMs: atMs, blocks: blocks, watermark: mark, readers: min(p.readers, queryReadersMax)}, nil
 }
 
 // newPublicQuery is like newQuery, but reads the rule first.

@@ -72,7 +72,7 @@ func (b *block) markNewJobs(
 
 		// The job may hide placements on any tile of the area that was painted since FromMs.
 		if state == nil {
-			state, _, err = store.ReplayBlock(ctx, b.store, b.id)
+			state, err = b.replay(ctx)
 			if err != nil {
 				return err
 			}

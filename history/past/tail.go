@@ -28,11 +28,15 @@ type savedTail struct {
 	Placements []byte // encoded as in a clip
 }
 
-// startTail begins a new tail after a checkpoint.
+// startTail begins a new tail after the checkpoint that ends the last segment.
 func (b *block) startTail(last *store.Checkpoint) {
 	b.tail = store.Segment{Version: last.Version, EarliestMs: history.Never, LatestMs: last.LatestMs}
 	b.tailClip = newClip(last)
 	b.tailMarks = nil
+	b.tailOrigin = 0
+	if count := len(b.segments); count > 0 {
+		b.tailOrigin = b.segments[count-1].Origin
+	}
 }
 
 func (b *block) addToTail(commit *store.JournalCommit) {
@@ -44,6 +48,7 @@ func (b *block) addToTail(commit *store.JournalCommit) {
 		b.tailClip.add(p)
 	}
 	b.tail.Version = commit.Version
+	b.tailOrigin = history.EntryOrigin(store.JournalEntry{Version: commit.Version, Value: commit.Encoded})
 
 	marksDue := b.tailClip.count * tailMarksMax / b.step
 	if len(b.tailMarks) < marksDue {
@@ -61,7 +66,8 @@ func (b *block) saveTail() *savedTail {
 }
 
 // restoreTail fills the tail that startTail has just begun.
-func (b *block) restoreTail(saved *savedTail) {
+func (b *block) restoreTail(saved *savedTail, origin history.Origin) {
+	b.tailOrigin = origin
 	b.tail = saved.Segment
 	b.tailMarks = saved.Marks
 	d := clipDecoder{rest: saved.Placements}

@@ -16,7 +16,7 @@ const (
 	// Such a file is never served.
 	sweepEvery = time.Minute
 	// sweepPause is the wait after each board that the worker has drawn. Visitors then rarely wait behind it.
-	sweepPause = 100 * time.Millisecond
+	sweepPause = 250 * time.Millisecond
 	// refreshTimeout ends the work on one board, so that a store that hangs does not keep visitors waiting.
 	refreshTimeout = 2 * time.Minute
 	// popularFor is how long after its last use an outdated board is updated. Later it is deleted.
