@@ -742,7 +742,7 @@ paths:
       operationId: postLogout
       summary: Sign out
       responses:
-        "204": {description: "The session cookies are deleted. A banned user gets another cookie, with which newcomers get 403 browser_banned during the ban."}
+        "204": {description: "The session cookies are deleted. Except with auth jwt and proxy, another cookie keeps the IDs of the last eight users. While one is banned, newcomers with that cookie get 403 browser_banned."}
         default: {$ref: "#/components/responses/Problem"}
   /api/place/board-bitmap:
     get:

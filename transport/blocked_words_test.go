@@ -83,7 +83,9 @@ func TestExistingNamesWithABlockedWordAreListed(t *testing.T) {
 func TestBlockedWordsAreNotPublic(t *testing.T) {
 	h := startRealNamed(t, "")
 	id := h.blockWords("rat")
-	wantStatus(t, "an operator", h.admin("GET", "/admin/v1/attachments/blocked_words/"+id, ""), 200)
+	res := h.admin("GET", "/admin/v1/attachments/blocked_words/"+id, "")
+	wantStatus(t, "an operator", res, 200)
+	wantContain(t, res.Header.Get("Cache-Control"), "no-store")
 	wantStatus(t, "a player", h.do("GET", "/api/v1/attachments/blocked_words/"+id, "", h.join("Ann")), 404)
 	if config := string(h.do("GET", "/api/v1/config", "").body); strings.Contains(config, id) {
 		t.Errorf("the config names the list: %s", config)

@@ -2,12 +2,18 @@ package transport
 
 import (
 	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/transport/problem"
 )
+
+// isUsersCookie reports whether a cookie is the one that remembers a browser's users. It signs nobody in.
+func isUsersCookie(c *http.Cookie) bool { return strings.HasSuffix(c.Name, "_users") }
 
 // sharedComputer is a browser that several pupils use on one board.
 type sharedComputer struct {
@@ -35,6 +41,25 @@ func (c sharedComputer) wantNoNewcomer() {
 	c.t.Helper()
 	c.post("/api/v1/anonymous", "", 403, problem.BrowserBanned)
 	c.post("/api/login/Other", "", 403, problem.BrowserBanned)
+	c.useSpareInvite(403, problem.BrowserBanned)
+}
+
+func (c sharedComputer) useSpareInvite(status int, text string) {
+	c.t.Helper()
+	c.post("/api/v1/invite", fmt.Sprintf(`{"invite":%q,"name":"Spare"}`, c.h.invite(`{"count":1}`)), status, text)
+}
+
+// servePupils lets several pupils use their cards, and signs the last one out.
+func (c sharedComputer) servePupils(count int) {
+	for i := range count {
+		c.useCard(fmt.Sprint("Pupil ", i))
+	}
+	c.signOut()
+}
+
+func (c sharedComputer) remembersUsers() bool {
+	site, _ := url.Parse(c.h.url)
+	return slices.ContainsFunc(c.Jar.Cookies(site), isUsersCookie)
 }
 
 func computerOfKevin(t *testing.T) sharedComputer {
@@ -52,6 +77,7 @@ func TestABanStaysWithTheBrowser(t *testing.T) {
 			c.useCard("Ann")
 			c.signOut()
 		},
+		"more cards than the browser remembers": func(c sharedComputer) { c.servePupils(9) },
 		"a new link": func(c sharedComputer) {
 			wantStatus(c.t, "a new link", c.h.newLink("Kevin"), 200)
 			c.wantNoNewcomer()
@@ -64,6 +90,7 @@ func TestABanStaysWithTheBrowser(t *testing.T) {
 			leave(c)
 			c.wantNoNewcomer()
 			wantStatus(t, "another browser at that address", c.h.newGuest(), 200)
+			c.post("/api/v1/invite", fmt.Sprintf(`{"invite":%q,"name":"Tess"}`, c.h.auth.Links.HostCode()), 200, "host")
 		})
 	}
 }
@@ -84,9 +111,62 @@ func TestASharedComputerServesTheNextPupil(t *testing.T) {
 	c.post("/api/v1/anonymous", "", 200, "anon-")
 }
 
-func TestSigningOutWithoutABanLeavesNoTrace(t *testing.T) {
+func TestSigningOutWithoutABanRefusesNobody(t *testing.T) {
+	c := computerOfKevin(t)
+	c.h.join("Elsewhere")
+	c.h.ban("Elsewhere", "")
+	for range 10 {
+		c.signOut()
+		c.post("/api/v1/anonymous", "", 200, "anon-")
+	}
+	c.signOut()
+	c.post("/api/login/Other", "", 200, "Other")
+	c.signOut()
+	c.useSpareInvite(200, "Spare")
+}
+
+// A pupil signs out before the teacher sees his scribble.
+func TestALaterBanReachesTheLastEightUsers(t *testing.T) {
 	c := computerOfKevin(t)
 	c.signOut()
-	c.h.ban("Kevin", "")
+	c.servePupils(8)
+	c.h.ban("Kevin", "") // the ninth from the end
 	c.post("/api/v1/anonymous", "", 200, "anon-")
+	c.signOut()
+	c.h.ban("Pupil 1", "") // the eighth from the end
+	c.wantNoNewcomer()
+	c.useCard("Ann")
+	c.post(placementsPath, `{"x":1,"y":1,"colour":3}`, 200, "")
+}
+
+func TestAnErasureWithoutABanLeavesNoTrace(t *testing.T) {
+	c := sharedComputer{newBrowser(t), startRealNamed(t, "")}
+	card := fmt.Sprintf(`{"invite":%q}`, c.h.invite(`{"names":["Ann"]}`))
+	c.post("/api/v1/invite", card, 200, "Ann")
+	c.signOut()
+	c.post("/api/v1/invite", card, 200, "Ann")
+	c.post("/api/v1/me/erase", `{"name":"Ann"}`, 204, "")
+	if c.remembersUsers() {
+		t.Error("the browser remembers an erased player")
+	}
+
+	c.useCard("Kevin")
+	c.useCard("Bob")
+	c.post("/api/v1/me/erase", `{"name":"Bob"}`, 204, "")
+	c.h.ban("Kevin", "")
+	c.wantNoNewcomer() // an erasure leaves the other users
+}
+
+// Without keep_names, a name is another identity. With it, an anonymous player stays who they are.
+func TestABannedBrowserGetsNoIdentityByAName(t *testing.T) {
+	c := computerOfKevin(t)
+	c.signOut()
+	c.post("/api/v1/anonymous", "", 200, "anon-")
+	c.h.ban("Kevin", "")
+	c.h.patchSettings(`"keep_names":false`)
+	c.h.settings()
+	c.post("/api/login/Other", "", 403, problem.BrowserBanned)
+	c.h.patchSettings(`"keep_names":true`)
+	c.h.settings()
+	c.post("/api/login/Other", "", 200, "Other")
 }

@@ -82,6 +82,9 @@ func TestJWTSignIn(t *testing.T) {
 	if res := h.do("GET", "/", "", "Sec-Fetch-Dest: document"); len(res.Cookies()) != 0 {
 		t.Error("the page hands out an identity")
 	}
+	if cookies := h.do("POST", "/api/logout", "", ours).Cookies(); len(cookies) != 1 || cookies[0].MaxAge >= 0 {
+		t.Errorf("signing out leaves %v", cookies)
+	}
 	h.wantCount(1, "placed_sign_ins_total", "token")
 }
 

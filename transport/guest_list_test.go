@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin/roster"
+	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -34,6 +35,60 @@ func TestOnlyInvitedGuestsJoin(t *testing.T) {
 	h.patchSettings(`"invites_only":false`)
 	h.settings()
 	wantStatus(t, "a visitor", h.newGuest(), 200)
+}
+
+// Without keep_names, a name is another identity, and proves nothing. So a player comes back by a card.
+func TestGuestListWithoutKeepNames(t *testing.T) {
+	h := startReal(t, nil, nil)
+	h.patchSettings(`"keep_names":false`)
+	h.settings()
+	early, visitor := h.join("Early"), h.authHeader(h.newGuest())
+	h.patchSettings(`"invites_only":true`)
+	h.settings()
+	wantProblem(t, "a second identity", h.login("Other", visitor), 403, problem.Auth)
+	h.paintAs(visitor, 1, 1)
+	h.paintAs(early, 2, 2)
+	wantStatus(t, "a renewal", h.login("Early", early), 200)
+	wantProblem(t, "only the name", h.login("Early"), 403, problem.Auth)
+
+	wantContain(t, string(h.admin("POST", "/admin/v1/invites/parse", `{"text":"Early"}`).body), `"name":"Early"`)
+	before, _ := h.me(early)
+	after, _ := h.me(bearerHeader(h.useLink(h.invite(`{"names":["Early"]}`))))
+	if after.User != "Early" || after.Turn != before.Turn {
+		t.Errorf("the card signs in %+v, want %+v", after, before)
+	}
+}
+
+func TestGuestListWithAccounts(t *testing.T) {
+	ann := startAccounts(t)
+	h := ann.nodes[0]
+	ann.follow(ann.agree("oidc", "1"), "/#name=Ann+Lee", "")
+	wantStatus(t, "a new account before the list", ann.choose("Ann"), 200)
+	for _, node := range ann.nodes {
+		node.patchSettings(`"invites_only":true`)
+	}
+	wantContain(t, string(h.do("GET", "/api/v1/sign-in", "").body), `"invites_only":true`)
+
+	eve, phone := ann.another(), ann.another()
+	eve.follow(eve.agree("oidc", "2"), "/#name=Ann+Lee", "")
+	wantProblem(t, "a new account", eve.choose("Eve"), 403, problem.Auth)
+	phone.follow(phone.agree("oidc", "1"), "/#sign-in=done", "Ann")
+	h.wantMe(bearerHeader(h.useLink(h.invite(`{"names":["Bob"]}`))), "Bob/")
+}
+
+// Otherwise the projector would ask for an invitation that nobody needs.
+func TestExternalSignInPublishesNoGuestList(t *testing.T) {
+	useProxy := func(c *Config) {
+		c.Auth, c.AuthHeader, c.TrustedProxies = auth.Proxy, "Remote-User", prefixes("127.0.0.0/8")
+	}
+	for _, h := range []*harness{start(t, useJWT), start(t, useProxy)} {
+		h.patchSettings(`"invites_only":true`)
+		for _, path := range []string{"/api/v1/sign-in", "/api/v1/config"} {
+			if body := string(h.do("GET", path, "").body); strings.Contains(body, "invites_only") {
+				t.Errorf("%s with %s: %s", path, h.cfg.Auth, body)
+			}
+		}
+	}
 }
 
 func TestEachListedGuestGetsANameOfTheirOwn(t *testing.T) {

@@ -99,9 +99,11 @@ func (s *Server) Warnings() []string {
 
 // PrivacyWarning returns a warning if the board is private although everybody can sign in, or else "".
 func (s *Server) PrivacyWarning() string {
-	if !s.access.private() || s.cfg.Auth != auth.Open || s.auth.Newcomers.RoomCode() != "" {
+	newcomers := s.auth.Newcomers
+	anybodyMayJoin := s.cfg.Auth == auth.Open && newcomers.RoomCode() == "" && !newcomers.InvitesOnly()
+	if !s.access.private() || !anybodyMayJoin {
 		return ""
 	}
 	return "the board is private, but anybody can sign in and see it. " +
-		"Set a room code, or start placed with --auth=invite"
+		"Set a room code or a list of names, or start placed with --auth=invite"
 }

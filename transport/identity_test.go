@@ -97,8 +97,11 @@ func TestBoardsOfOneHost(t *testing.T) {
 		t.Errorf("cookies %v", names)
 	}
 	old.call("POST", boards[0]+"/api/logout")
-	if left := old.Jar.Cookies(here); len(left) != 0 {
+	if left := old.Jar.Cookies(here); len(left) != 1 || !isUsersCookie(left[0]) {
 		t.Errorf("signing out leaves %v", left)
+	}
+	if me := old.call("GET", boards[0]+"/api/v1/me"); strings.Contains(me, "zoe") {
+		t.Errorf("after signing out, the browser is %s", me)
 	}
 }
 

@@ -26,6 +26,7 @@ func wantSignIn(t *testing.T, res response) (auth.SignedIn, *http.Cookie) {
 	var got auth.SignedIn
 	decodeOK(t, res, &got)
 	cookies := slices.DeleteFunc(res.Cookies(), func(c *http.Cookie) bool { return c.Name == "reddit_session" && c.Value == got.Token })
+	cookies = slices.DeleteFunc(cookies, isUsersCookie)
 	if len(cookies) != 1 {
 		t.Fatalf("cookies %v", cookies)
 	}

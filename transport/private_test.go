@@ -138,7 +138,13 @@ func TestPrivateBoardWithOpenSignIn(t *testing.T) {
 	ann := h.join("Ann")
 	h.setPrivate(true)
 	warnings := func() string { return fmt.Sprint(adminGet[board.Status](h, "/admin/v1/status").Warnings) }
-	wantContain(t, warnings(), "anybody can sign in")
+	for _, hasList := range []bool{true, false} {
+		h.patchSettings(fmt.Sprintf(`"invites_only":%t`, hasList))
+		h.settings()
+		if strings.Contains(warnings(), "anybody can sign in") == hasList {
+			t.Errorf("with invites_only %t, the warnings are %s", hasList, warnings())
+		}
+	}
 	wantStatus(t, "a room code", h.admin("POST", "/admin/v1/room", `{"on":true}`), 200)
 	if strings.Contains(warnings(), "anybody can sign in") {
 		t.Errorf("with a room code, the warnings are %s", warnings())

@@ -111,13 +111,19 @@ func (i *Issuer) DropBadCookie(w http.ResponseWriter, r *http.Request, refused I
 	i.signOut(w, r)
 }
 
-// signOut deletes the session cookies. A ban stays with the browser.
+// signOut deletes the session cookies. The browser remembers the user, in case of a ban.
 func (i *Issuer) signOut(w http.ResponseWriter, r *http.Request) {
 	i.cookies.deleteSession(w, r)
 	i.bans.remember(w, r, "")
 }
 
-// postLogout answers POST /api/logout. The server stores no tokens, so it only deletes the cookies.
+// signOutErased is signOut for a user who has erased themselves. The browser forgets them, unless they are banned.
+func (i *Issuer) signOutErased(w http.ResponseWriter, r *http.Request, erased Identity) {
+	i.cookies.deleteSession(w, r)
+	i.bans.forget(w, r, erased)
+}
+
+// postLogout answers POST /api/logout. The server stores no tokens, so it only changes the cookies.
 func (i *Issuer) postLogout(w http.ResponseWriter, r *http.Request) error {
 	i.signOut(w, r)
 	w.Header().Set("Cache-Control", httpjson.CacheNone)

@@ -85,10 +85,7 @@ func (n *Newcomers) admit(r *http.Request, user board.UserID) (Identity, error) 
 
 // check refuses a newcomer who may not join. Invited guests never come here.
 func (n *Newcomers) check(r *http.Request) error {
-	if n.board.Settings().InvitesOnly {
-		return problem.New(problem.Auth, "new players need an invite from the host")
-	}
-	if err := n.bans.check(r); err != nil {
+	if err := n.checkListAndBans(r); err != nil {
 		return err
 	}
 	if err := n.checkNetwork(r); err != nil {
@@ -98,6 +95,19 @@ func (n *Newcomers) check(r *http.Request) error {
 		return err
 	}
 	return n.captcha.Check(r) // last, because it uses up the captcha's token
+}
+
+// checkListAndBans refuses a new identity while the board has a guest list, or if a banned user has used the browser.
+func (n *Newcomers) checkListAndBans(r *http.Request) error {
+	if n.InvitesOnly() {
+		return problem.New(problem.Auth, "new players need an invite from the host")
+	}
+	return n.bans.check(r)
+}
+
+// InvitesOnly reports whether a guest list keeps newcomers out. The setting has no effect in modes without newcomers.
+func (n *Newcomers) InvitesOnly() bool {
+	return n.mode.HasNewcomers() && n.board.Settings().InvitesOnly
 }
 
 func (n *Newcomers) checkNetwork(r *http.Request) error {

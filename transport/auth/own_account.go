@@ -86,5 +86,8 @@ func (o *ownAccount) postErase(w http.ResponseWriter, r *http.Request) error {
 	if _, err := o.registry.Erasures.Erase(ctx, board.PersonChange{User: who.User, By: string(who.User)}); err != nil {
 		return o.registryErrors.forPlayer(err)
 	}
-	return o.issuer.postLogout(w, r)
+	o.issuer.signOutErased(w, r, who)
+	w.Header().Set("Cache-Control", httpjson.CacheNone)
+	w.WriteHeader(http.StatusNoContent)
+	return nil
 }

@@ -21,6 +21,7 @@ type LinkSignIn struct {
 	publicURL      func() string
 	signer         *Signer
 	identifier     *Identifier
+	bans           *browserBans
 	nameRules      *nameRules
 	registry       *people.Service
 	registryErrors *RegistryErrors
@@ -35,6 +36,7 @@ func newLinkSignIn(cfg Config, deps Deps, parts *shared) *LinkSignIn {
 		publicURL:      deps.PublicURL,
 		signer:         parts.signer,
 		identifier:     parts.identifier,
+		bans:           parts.browserBans,
 		nameRules:      parts.nameRules,
 		registry:       deps.Registry,
 		registryErrors: parts.registryErrors,
@@ -84,8 +86,9 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 		return Identity{}, nameProblem(err)
 	}
 	current, _ := s.identifier.Identify(r) // a link needs no valid token
-	banned := s.identifier.isBanned(r.Context(), current)
-	if banned {
+	isHostLink := entryID == s.hostEntryID()
+	banErr := s.checkBans(r, current, isHostLink)
+	if banErr != nil {
 		name = "" // they may not choose a name, but a link that has one still signs them in
 	}
 
@@ -95,7 +98,6 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 	if err != nil {
 		return Identity{}, err
 	}
-	isHostLink := entryID == s.hostEntryID()
 	use := s.registry.Links.Use
 	if isHostLink {
 		use = s.registry.Roles.UseHostLink
@@ -103,8 +105,8 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 	entry, err := use(ctx, entryID, keptID, name)
 	needsName := errors.Is(err, board.ErrNameNeeded)
 	switch {
-	case needsName && banned:
-		return Identity{}, bannedProblem()
+	case needsName && banErr != nil:
+		return Identity{}, banErr
 	case needsName && isHostLink:
 		askHost := problem.New(problem.InviteName, "")
 		askHost.Role = board.RoleHost
@@ -113,6 +115,17 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 		return Identity{}, s.registryErrors.forSignIn(err)
 	}
 	return identityOfOwner(entry), nil
+}
+
+// checkBans returns an error if a ban keeps the client from choosing the name of a link.
+func (s *LinkSignIn) checkBans(r *http.Request, current Identity, isHostLink bool) error {
+	switch {
+	case s.identifier.isBanned(r.Context(), current):
+		return bannedProblem()
+	case isHostLink: // the first host cannot ask a host for another link
+		return nil
+	}
+	return s.bans.check(r)
 }
 
 // checkName checks the name that somebody chooses at the first use of a link.

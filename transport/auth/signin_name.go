@@ -243,7 +243,10 @@ func (s *NameSignIn) useFreeName(r *http.Request, req nameRequest) (Identity, er
 	user := req.name.Short()
 	if req.current.Anonymous {
 		// Other nodes do not learn that this visitor has a name now.
-		// Without a captcha, one anonymous token could therefore get a new name at each node.
+		// Without these checks, one anonymous token could therefore get a new identity at each node.
+		if err := s.newcomers.checkListAndBans(r); err != nil {
+			return Identity{}, err
+		}
 		if err := s.captcha.Check(r); err != nil {
 			return Identity{}, err
 		}

@@ -19,8 +19,8 @@ const (
 	stepCaptcha = "captcha" // that account, once it has passed the captcha
 )
 
-// stepBanned is the step from a banned user's sign-out to the next sign-in. See browserBans.
-const stepBanned = "banned"
+// stepUsers is the step from a sign-out to the next sign-in. See browserBans.
+const stepUsers = "users"
 
 // stepCookie is a signed cookie that carries a value from one request of a sign-in to the next.
 // So each request can reach another node.

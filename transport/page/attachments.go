@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/logo"
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
@@ -43,8 +44,9 @@ func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
 		storedKind = board.AttachmentLogo
 	}
 	settings := a.deps.Settings()
-	isSecret := kind == board.AttachmentBlockedWords && !route.CallerOf(r).Has(route.Operator)
-	if isSecret || id != settings.AttachmentID(storedKind) {
+	isSecret := kind == board.AttachmentBlockedWords
+	mayRead := !isSecret || route.CallerOf(r).Has(route.Operator)
+	if !mayRead || id != settings.AttachmentID(storedKind) {
 		return problem.New(problem.NotFound, "")
 	}
 
@@ -63,7 +65,11 @@ func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
 	}
 	content := response.Content(attachmentTypes[kind])
 	content.ETag = id
-	w.Header().Set("Cache-Control", respond.CacheForever)
+	cacheControl := respond.CacheForever
+	if isSecret {
+		cacheControl = httpjson.CacheNone
+	}
+	w.Header().Set("Cache-Control", cacheControl)
 	respond.Write(w, r, content)
 	return nil
 }

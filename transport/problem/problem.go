@@ -193,7 +193,7 @@ var ownProblems = map[string]struct {
 	BrowserBanned: {
 		http.StatusForbidden,
 		"A banned player has used this browser, so nobody new can join in it. " +
-			"Open your own link, or ask the host for an invite.",
+			"Open your own link, or ask the host for a card with your name.",
 	},
 	NameBlocked: {http.StatusUnprocessableEntity, "The host has blocked a word in that name. Choose another name."},
 	CaptchaUnavailable: {

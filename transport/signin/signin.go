@@ -57,7 +57,7 @@ type Options struct {
 	Room      bool                `json:"room,omitempty"`    // newcomers need the room code
 	Captcha   *captcha.Widget     `json:"captcha,omitempty"` // newcomers must solve it
 	KeepNames bool                `json:"keep_names,omitempty"`
-	// InvitesOnly means that newcomers need an invite, whatever the mode.
+	// InvitesOnly means that newcomers need an invite, although the mode is open or accounts.
 	InvitesOnly bool `json:"invites_only,omitempty"`
 }
 
@@ -70,7 +70,7 @@ func (a *API) Options() Options {
 		Room:        a.deps.Auth.Newcomers.RoomCode() != "",
 		Captcha:     a.deps.Auth.Captcha.Widget(),
 		KeepNames:   a.deps.Settings().KeepNames,
-		InvitesOnly: a.deps.Settings().InvitesOnly,
+		InvitesOnly: a.deps.Auth.Newcomers.InvitesOnly(),
 	}
 }
 
