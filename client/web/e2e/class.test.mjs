@@ -2,8 +2,10 @@
 
 import assert from "node:assert/strict";
 import { signedInAs, submit, waitDialogText } from "./account.mjs";
-import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
-import { adminApi, check, DESKTOP, followLink, ignoreFaults, open, PHONE, shot, waitReady } from "./harness.mjs";
+import { checkDesk, confirmStep, entry, openWithRole, pollFor, press, section, tab, waitVisible } from "./desk.mjs";
+import {
+  adminApi, check, DESKTOP, followLink, ignoreFaults, open, PHONE, settings, shot, waitReady,
+} from "./harness.mjs";
 
 const CLASS = "Class 7b\t\n\t\nFirst name\tLast name\nAnn\tLee\n\t\nBob\tRat\nAnn\tLee\nAbsent\ttoday\n";
 let teacher;
@@ -20,6 +22,7 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   }
   await chosen("Anybody");
   assert.doesNotMatch(await teacher.innerText("#setup"), /--auth/);
+  await shot(teacher, "class-question");
   await teacher.getByRole("button", { name: "People with the room code" }).press("Enter");
   await chosen("People with the room code");
   await waitVisible(teacher, (await adminApi("room", "GET")).code);
@@ -27,6 +30,7 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
 
   await press(teacher, "A list of names");
   await waitVisible(teacher, "Only people with a card");
+  assert.doesNotMatch(await teacher.innerText("#setup"), /until the browser closes/);
   await teacher.getByLabel("Your guests' names").fill(CLASS);
   await checkDesk(teacher, "class-list");
   await press(teacher, "Make the cards…");
@@ -40,6 +44,11 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   assert.deepEqual(names, ["Ann Lee", "Bob Rat", "Ann Lee 2"]);
   cards = await teacher.locator("#desk-cards small").allTextContents();
   await press(teacher, "Done");
+  await teacher.getByLabel("Your guests' names").fill("Ann Lee");
+  await press(teacher, "Make the cards…");
+  await waitVisible(teacher, "Another Ann Lee? Add an initial.", ".desk-step");
+  await press(teacher, "Cancel");
+  await teacher.getByLabel("Your guests' names").clear();
   await press(teacher, "Finish");
 });
 
@@ -66,8 +75,14 @@ check("the teacher blocks 10,000 words, and renames the pupil who has one", asyn
   await signedInAs(computer, "Robert");
 });
 
-check("a ban outlasts a sign-out on an open board, and the next pupil's card works", async () => {
+check("the desk warns that a list locks players out if names have no owners", async () => {
+  await settings({ keep_names: false });
   await section(teacher, "Who may join");
+  await pollFor(teacher, teacher.getByText("until the browser closes"));
+  await settings({ keep_names: true });
+});
+
+check("a ban outlasts a sign-out on an open board, and the next pupil's card works", async () => {
   await press(teacher, "Anybody");
   await confirmStep(teacher);
   await chosen("Anybody");

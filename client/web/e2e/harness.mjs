@@ -117,7 +117,8 @@ export async function waitDelivered(page) {
 export const dismissEnding = (page) => page.click("#ending-close");
 
 /** Returns the session token of a page's user. */
-export const tokenOf = async (page) => (await page.context().cookies()).find((c) => c.name.startsWith("placed_session_")).value;
+export const tokenOf = async (page) =>
+  (await page.context().cookies()).find((c) => /^placed_session_[0-9a-f]+$/.test(c.name)).value;
 
 export async function signIn(page, name) {
   await page.click("#account");

@@ -24,7 +24,7 @@ function parse(desk: Desk, text: string): Promise<ListedGuest[]> {
 function review(desk: Desk, guests: readonly ListedGuest[]): void {
   const unticked = new Set<string>();
   const guestItem = ({ listed, name, invited }: ListedGuest) => {
-    if (invited) return item(name, [t("desk.guestList.invited")]);
+    if (invited) return item(name, [t("desk.guestList.invited", { name: listed })]);
     const lines = name === listed ? [] : [hint(t("desk.guestList.numbered", { name: listed }))];
     return tickItem(name, lines, true, (on) => (on ? unticked.delete(name) : unticked.add(name)));
   };

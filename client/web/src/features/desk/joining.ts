@@ -28,9 +28,11 @@ export function joiningChoice(desk: Desk, code: string): Child[] {
     return button;
   });
   const choices = h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons);
+  const losesNames = mode !== "accounts" && !desk.settings.keep_names;
   return [
     choices,
     hint(t(`desk.joining.${current}Effect`)),
+    current === "list" && losesNames ? warning(t("desk.joining.namesNotKept")) : "",
     mode === "accounts" && current !== "list" ? warning(t("desk.joining.flagAccounts"), " ", flag) : "",
     current === "code" ? h("p", { class: "desk-code" }, code) : "",
   ];

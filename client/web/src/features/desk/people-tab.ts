@@ -35,7 +35,7 @@ export function peopleTab(desk: Desk): Part {
     bans.element.setAttribute("open", "");
     return group(playersSection(desk), playerGroupsSection(desk), timingSection(desk), bans);
   }
-  const key = () => [desk.revision, needsInvites(desk)];
+  const key = () => [desk.revision, needsInvites(desk), desk.settings.keep_names];
   const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
     section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], key);
   const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
