@@ -93,7 +93,8 @@ func (s *Store) slots(ctx context.Context, b board.BlockID) ([]slot, error) {
 	for i := range slots {
 		slots[i].index = i
 	}
-	err := s.request(ctx, requestKind{opSnapshots, store.ClassBlock}, "list the snapshots of "+store.Block(b).String(), func() error {
+	what := "list the snapshots of " + store.Block(b).String()
+	err := s.request(ctx, requestKind{opSnapshots, store.ClassBlock}, what, func() error {
 		it := s.query(ctx, snapshotSlotList, int(b)).Iter()
 		index, version := 0, int64(0)
 		for it.Scan(&index, &version) {
@@ -126,7 +127,8 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if snap.Version < target.version {
 		return nil
 	}
-	return s.request(ctx, requestKind{opPutSnapshot, store.ClassBlock}, "write a snapshot of "+store.Block(b).String(), func() error {
+	what := "write a snapshot of " + store.Block(b).String()
+	return s.request(ctx, requestKind{opPutSnapshot, store.ClassBlock}, what, func() error {
 		return s.query(ctx, snapshotWrite, int(b), target.index, int64(snap.Version), encodeSnapshot(&snap)).Exec()
 	})
 }
