@@ -43,6 +43,12 @@ func (j journalsUpTo) Journal(ctx context.Context, p Partition, from uint64) ite
 	}
 }
 
+// BlockEntry is an entry of a block's journal, with its place there.
+type BlockEntry struct {
+	board.CommitRef
+	Value []byte // an encoded BlockCommit, which nobody may change
+}
+
 // JournalCommit is a commit of a block's journal with its version.
 type JournalCommit struct {
 	Version uint64

@@ -12,7 +12,6 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/recent"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -300,7 +299,7 @@ func (d *reader) published() feed.PlacementsPublished {
 func (d *reader) recentCommits() (m RecentCommits) {
 	for n := d.count(); n > 0 && !d.bad; n-- {
 		ref := board.CommitRef{Block: d.block(), Version: d.uint()}
-		m.Commits = append(m.Commits, recent.Commit{CommitRef: ref, Value: []byte(d.text(store.CommitRowBytesMax))})
+		m.Commits = append(m.Commits, store.BlockEntry{CommitRef: ref, Value: []byte(d.text(store.CommitRowBytesMax))})
 	}
 	return m
 }

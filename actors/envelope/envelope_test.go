@@ -18,7 +18,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/recent"
 )
 
 var updateEnvelopes = flag.Bool("update-envelopes", false, "rewrite testdata/envelopes.txt")
@@ -73,7 +72,7 @@ func envelopeCases() map[string]any {
 		}},
 		"left": user.ShardReleased{Shard: 64},
 		"pull": region.PullBlock{Block: tile.Block(), From: "h:1"},
-		"commits": RecentCommits{Commits: []recent.Commit{
+		"commits": RecentCommits{Commits: []store.BlockEntry{
 			{CommitRef: board.CommitRef{Block: 3, Version: 300}, Value: []byte("entry")},
 		}},
 		"watchers": WatcherShare{Count: 10_000_000},

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/recent"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -21,7 +21,7 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
 // RecentCommits contains the journal entries of the PublishedBatches that follows it. To: the node that runs the jobs.
 // Releases up to 0.5.0 cannot decode it, so only a node of the sender's own version gets it.
-type RecentCommits struct{ Commits []recent.Commit }
+type RecentCommits struct{ Commits []store.BlockEntry }
 
 // NodeStatus is the status that a node sends to all others once a second. After a change it sends some of the fields at once.
 type NodeStatus struct {

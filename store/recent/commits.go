@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 )
 
 const (
@@ -19,12 +20,6 @@ const (
 	overheadBytes = 96
 )
 
-// Commit is an entry of a block's journal.
-type Commit struct {
-	board.CommitRef
-	Value []byte // an encoded store.BlockCommit, which nobody may change
-}
-
 // Commits holds recent commits. The zero value is empty. It is safe for concurrent use.
 type Commits struct {
 	mu           sync.Mutex // guards the fields below
@@ -33,7 +28,7 @@ type Commits struct {
 }
 
 // Add keeps commits. The store must have confirmed them.
-func (c *Commits) Add(commits ...Commit) {
+func (c *Commits) Add(commits ...store.BlockEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, commit := range commits {

@@ -31,7 +31,8 @@ func TestViewAgreesWithTheStore(t *testing.T) {
 		kept := map[uint64]bool{}
 		for _, version := range rapid.SliceOf(rapid.Uint64Range(1, commits)).Draw(t, "kept") {
 			kept[version] = true
-			recent.Add(Commit{board.CommitRef{Version: version}, fmt.Append(nil, store.Block(0), version)})
+			value := fmt.Append(nil, store.Block(0), version)
+			recent.Add(store.BlockEntry{CommitRef: board.CommitRef{Version: version}, Value: value})
 		}
 		p := rapid.SampledFrom(partitions).Draw(t, "partition")
 		bound := rapid.OneOf(rapid.Uint64Range(0, commits+1), rapid.Just[uint64](math.MaxUint64))
@@ -65,7 +66,7 @@ func TestOldCommitsAreDropped(t *testing.T) {
 	var recent Commits
 	value := make([]byte, generationBytes/perGeneration)
 	for version := range uint64(3 * perGeneration) {
-		recent.Add(Commit{board.CommitRef{Version: version}, value})
+		recent.Add(store.BlockEntry{CommitRef: board.CommitRef{Version: version}, Value: value})
 	}
 	for version := range uint64(3 * perGeneration) {
 		if _, kept := recent.find(board.CommitRef{Version: version}); kept != (version >= perGeneration) {

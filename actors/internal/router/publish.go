@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store/recent"
+	"github.com/placed-board/placed/store"
 )
 
 // Bounds of publishing.
@@ -26,7 +26,7 @@ const (
 type unpublished struct {
 	mu      sync.Mutex // guards the fields below
 	batches []feed.PlacementsPublished
-	commits []recent.Commit // of those batches, for the node that runs the jobs
+	commits []store.BlockEntry // of those batches, for the node that runs the jobs
 	counts  []feed.BlockCount
 	tiles   int
 }
@@ -35,7 +35,7 @@ type unpublished struct {
 // could count a placement that they have not received, and they would fetch the whole block.
 func (r *Router) Publish(e region.Publish) {
 	m := feed.PlacementsPublished(e.Message)
-	commit := recent.Commit{CommitRef: board.CommitRef{Block: m.Block, Version: m.Version}, Value: e.Entry}
+	commit := store.BlockEntry{CommitRef: board.CommitRef{Block: m.Block, Version: m.Version}, Value: e.Entry}
 	if r.node.Self.Shared && r.OwnsShard(board.OpsShard) {
 		r.Recent.Add(commit)
 	}
@@ -46,7 +46,7 @@ func (r *Router) Publish(e region.Publish) {
 }
 
 // add queues a commit and its placements. It returns false if the queue is full.
-func (u *unpublished) add(m feed.PlacementsPublished, commit recent.Commit) bool {
+func (u *unpublished) add(m feed.PlacementsPublished, commit store.BlockEntry) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.tiles+len(m.Tiles) > unpublishedMax {
@@ -95,7 +95,7 @@ func (r *Router) PublishToPeers() {
 }
 
 // shareCommits sends commits to the node that runs the jobs. If they do not arrive, it reads them from the store.
-func (r *Router) shareCommits(commits []recent.Commit) {
+func (r *Router) shareCommits(commits []store.BlockEntry) {
 	self, jobsNode := r.node.Self.Address, r.Ownership.ShardOwner(board.OpsShard)
 	peers := r.node.Network.Peers()
 	if jobsNode != "" && jobsNode != self && versionOf(peers, jobsNode) == versionOf(peers, self) {
