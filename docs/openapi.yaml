@@ -2156,6 +2156,7 @@ paths:
               additionalProperties: false
               properties:
                 state: {type: string, enum: [settled, dismissed]}
+                rollback: {type: string, description: "With settled, the ID of a rollback or a removal that you have made near the tile since the report. Its undo reopens the report."}
                 by: {type: string}
       responses:
         "200":
@@ -3277,6 +3278,7 @@ paths:
               additionalProperties: false
               properties:
                 state: {type: string, enum: [settled, dismissed]}
+                rollback: {type: string, description: "With settled, the ID of a rollback or a removal that you have made near the tile since the report. Its undo reopens the report."}
                 by: {type: string}
       responses:
         "200":
@@ -4290,7 +4292,7 @@ components:
     Party:
       type: object
       description: People who have painted one thing together.
-      required: [names, users, sample, rect, tiles, since_ms, reported]
+      required: [names, users, sample, rect, tiles, since_ms, last_ms, reported]
       additionalProperties: false
       properties:
         names: {type: integer, description: How many people they are.}
@@ -4300,6 +4302,7 @@ components:
         rect: {$ref: "#/components/schemas/Rect"}
         tiles: {type: array, items: {type: integer}, description: "Their picture, with tiles that others have covered. Each tile is two numbers: its index within rect, row by row, and its colour."}
         since_ms: {type: integer, format: int64, description: The time of their first placement in this picture.}
+        last_ms: {type: array, items: {type: integer, format: int64}, description: "For each of users, the time of their last placement in this picture."}
         covered: {type: array, items: {type: integer}, description: The indexes of the listed parties that they have painted over.}
         reported: {type: boolean, description: One of them has sent the report.}
         network: {type: string, description: "The ID of their network, if all have joined from the same one."}

@@ -31,6 +31,7 @@ type Party struct {
 	Rect    board.Rect `json:"rect"`
 	Tiles   []int      `json:"tiles"` // pairs of a tile's index within Rect, row by row, and its colour
 	SinceMs int64      `json:"since_ms"`
+	LastMs  []int64    `json:"last_ms"` // for each of Users, the time of their last placement in the picture
 
 	Covered  []int  `json:"covered,omitempty"` // the indexes of the listed parties that they have painted over
 	Reported bool   `json:"reported"`          // one of them has sent the report
@@ -118,9 +119,14 @@ func (s *Service) describeParty(ctx context.Context, changes []board.TileChange,
 		Names: len(users), Sample: users[:min(len(users), sampleMax)], Network: spot.Networks[users[0]],
 		Rect: rect, Tiles: pictureOf(changes, rect), SinceMs: changes[0].AtMs,
 	}
+	lastMs := map[board.UserID]int64{}
+	for _, c := range changes {
+		lastMs[c.User] = c.AtMs
+	}
 	for _, user := range users[:min(len(users), board.PaintersLimitMax)] {
 		id := s.shownID(ctx, user)
 		party.Users = append(party.Users, id)
+		party.LastMs = append(party.LastMs, lastMs[user])
 		if s.cfg.People.Roles.Of(user) != board.RoleNone {
 			party.Staff = append(party.Staff, id)
 		}

@@ -8,6 +8,44 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
+// SettleReportWith closes a report until a rollback or a removal is undone, and returns the report.
+// The rollback need not hide the reported tile, whose painter may be innocent. But the log shows only the rollback,
+// so it must be the caller's own, near the tile, and later than the report.
+func (s *Service) SettleReportWith(ctx context.Context, id, rollback, by string) (board.Report, error) {
+	report, err := s.findTileReport(id)
+	if err != nil {
+		return board.Report{}, err
+	}
+	all, err := s.cfg.Operator.AllJobs(ctx)
+	if err != nil {
+		return board.Report{}, err
+	}
+	undone, reach := indexJobs(all).undone, reachOf(board.Point{X: report.X, Y: report.Y})
+	i := slices.IndexFunc(all, func(job board.Job) bool {
+		isNamed := job.ID == rollback || job.Removal == rollback
+		isInEffect := job.Kind == board.KindRollback.String() && job.Undoes == "" && !undone[job.ID]
+		return isNamed && isInEffect && job.By == by && job.AtMs >= report.AtMs && job.Rect.Overlaps(reach)
+	})
+	if i < 0 {
+		return board.Report{}, refusef("%.40q is not a rollback that you have made here since the report", rollback)
+	}
+	defer s.reportsDue.Store(true) // somebody may undo the rollback meanwhile
+	if err := s.cfg.People.Reports.SettleByJob(ctx, id, all[i]); err != nil {
+		return board.Report{}, err
+	}
+	return s.findTileReport(id)
+}
+
+// findTileReport returns an open or recently closed report about a tile.
+func (s *Service) findTileReport(id string) (board.Report, error) {
+	for _, report := range s.cfg.People.Reports.List() {
+		if report.ID == id && report.Group == "" {
+			return report, nil
+		}
+	}
+	return board.Report{}, refusef("there is no report %.40q about a tile", id)
+}
+
 // updateReportsIfDue updates the reports after a start and after a failure, which may have come between a decision and its reports.
 func (s *Service) updateReportsIfDue(ctx context.Context) error {
 	failed, starting := s.reportsDue.Swap(false), !s.started.Swap(true)

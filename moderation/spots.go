@@ -48,12 +48,10 @@ type Lead struct {
 func (s *Service) findLead(ctx context.Context, lead Lead) (_ board.TileChange, reporters []board.UserID, _ error) {
 	matches := func(c board.TileChange) bool { return c.AtMs == lead.AtMs }
 	if lead.Report != "" {
-		reports := s.cfg.People.Reports.List()
-		i := slices.IndexFunc(reports, func(r board.Report) bool { return r.ID == lead.Report && r.Group == "" })
-		if i < 0 {
-			return board.TileChange{}, nil, refusef("there is no report %.40q about a tile", lead.Report)
+		report, err := s.findTileReport(lead.Report)
+		if err != nil {
+			return board.TileChange{}, nil, err
 		}
-		report := reports[i]
 		lead.Tile, lead.AtMs = board.Point{X: report.X, Y: report.Y}, report.AtMs
 		matches = func(c board.TileChange) bool { return c.User == report.User }
 		reporters = append([]board.UserID{report.Reporter}, report.Reporters.Users()...)

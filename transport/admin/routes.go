@@ -71,7 +71,9 @@ func moderateRoutes(deps *Deps, users *staff.UserFinder, pictures *staff.Picture
 		},
 		&moderate.ModeratorUndo{Moderation: deps.Moderation, Board: deps.Board, Registry: deps.Registry, Users: users},
 		moderate.NewPainters(deps.Moderation, deps.Registry.Directory),
-		&moderate.Reports{Registry: deps.Registry, RegistryErrors: deps.Auth.RegistryErrors},
+		&moderate.Reports{
+			Moderation: deps.Moderation, Registry: deps.Registry, RegistryErrors: deps.Auth.RegistryErrors,
+		},
 		&moderate.Timing{Source: deps.Operations, Names: deps.Registry.Directory, Users: users},
 		&moderate.Groups{
 			Groups:     deps.Groups,

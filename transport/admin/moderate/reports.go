@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
@@ -15,6 +16,7 @@ import (
 
 // Reports lets moderators read and close the reports that PlayerReports has taken.
 type Reports struct {
+	Moderation     *moderation.Service
 	Registry       *people.Service
 	RegistryErrors *auth.RegistryErrors
 }
@@ -33,11 +35,13 @@ func (h *Reports) getReports(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, named)
 }
 
-// closeReport answers POST /reports/{id} with the closed report, or 409 if it is not open.
+// closeReport answers POST /reports/{id} with the closed report.
+// Without a rollback in the request, a report that is not open gets 409.
 func (h *Reports) closeReport(w http.ResponseWriter, r *http.Request) error {
 	var body struct {
-		State board.ReportState `json:"state"`
-		By    string            `json:"by"`
+		State    board.ReportState `json:"state"`
+		Rollback string            `json:"rollback"`
+		By       string            `json:"by"`
 	}
 	if err := httpjson.Read(w, r, staff.BodyBytesMax, &body); err != nil {
 		return err
@@ -49,7 +53,15 @@ func (h *Reports) closeReport(w http.ResponseWriter, r *http.Request) error {
 	if body.State != board.ReportSettled && body.State != board.ReportDismissed {
 		return problem.New(problem.BadRequest, "state must be settled or dismissed")
 	}
-	report, err := h.Registry.Reports.Settle(r.Context(), r.PathValue("id"), body.State, author.By)
+	var report board.Report
+	switch {
+	case body.Rollback == "":
+		report, err = h.Registry.Reports.Settle(r.Context(), r.PathValue("id"), body.State, author.By)
+	case body.State == board.ReportSettled:
+		report, err = h.Moderation.SettleReportWith(r.Context(), r.PathValue("id"), body.Rollback, author.By)
+	default:
+		return problem.New(problem.BadRequest, "with a rollback, state must be settled")
+	}
 	if err != nil {
 		return h.RegistryErrors.Problem(err)
 	}
