@@ -77,8 +77,8 @@ check("reports have three buttons, appear by themselves, and never move under a 
   await report("Ana", [30, 7], "first");
   const [first, second] = [entry(host, "first"), entry(host, "second")];
   await pollFor(host, first);
-  assert.deepEqual(await first.getByRole("button").allInnerTexts(), ["Remove…", "Dismiss", "More…"]);
-  assert.deepEqual(await highlighted(host), ["Remove…"]);
+  assert.deepEqual(await first.getByRole("button").allInnerTexts(), ["Check…", "Dismiss", "More…"]);
+  assert.deepEqual(await highlighted(host), ["Check…"]);
   const firstTop = await topOf(first);
   await report("Ben", [41, 7], "second");
   await pollFor(host, second);
@@ -128,7 +128,7 @@ check("the warning follows the plan, and names only the large share", async () =
   await confirmStep(host);
   for (const guest of GUESTS.slice(0, 4)) await touch(host, entry(host, guest).getByRole("checkbox"));
   await press(host, "Ban…");
-  await waitVisible(host, "Ban 4 names?");
+  await waitVisible(host, "Ban 4 people?");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
   await press(host, "Cancel");
   await placeAs("Ana", 50, 30, 9);

@@ -5,7 +5,7 @@ import {
   checkDesk, checkLayout, coloursOf, confirmStep, entry, lookAt, openWithRole, picture, pollFor, press, tab, tilesOf,
   touch, waitVisible,
 } from "./desk.mjs";
-import { adminApi, api, check, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
+import { adminApi, api, check, ignoreFaults, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
 import { setLanguage } from "./panels.mjs";
 
 const [BLANK, BLACK, PINK, RED, BLUE] = [0, 3, 4, 5, 13];
@@ -26,7 +26,7 @@ async function openReport(reporter, x, y) {
   await sendAs(tokens.get(reporter), "POST", "reports", { x, y, reason: "picture" });
   const report = entry(host, `(${x}, ${y})`);
   await pollFor(host, report);
-  await press(host, "Remove…", report);
+  await press(host, "Check…", report);
   await waitVisible(host, "Which of these should go?");
 }
 
@@ -57,6 +57,61 @@ check("a framed artist keeps her square, and without a ban only that place chang
   await waitVisible(host, "No open reports");
 });
 
+check("an undo reopens that report, and a removal does not settle the report of a bot that has joined it", async () => {
+  await press(host, "Undo");
+  await host.locator(".desk-preview").waitFor();
+  await confirmStep(host);
+  await pollFor(host, entry(host, "(63, 63)"));
+  await press(host, "Check…");
+  await sendAs(tokens.get("Fred"), "POST", "reports", { x: 63, y: 63, reason: "bot" });
+  await touch(host, picture(host, "Fred"));
+  await confirmStep(host);
+  const [{ id, state }] = await adminApi("reports", "GET");
+  assert.equal(state, "open");
+  const [job, undo, undone] = await adminApi("jobs", "GET");
+  for (const [rollback, by] of [[job.id, "somebody else"], [undo.id, "Hedy"], [undone.id, "Hedy"]]) {
+    await assert.rejects(adminApi(`reports/${id}`, "POST", { state: "settled", rollback, by }), /not a rollback/);
+  }
+});
+
+check("a spot that is too busy leads to its painters, and the pictures' screen can dismiss a report", async () => {
+  const json = { code: "refused", detail: "too many tiles were placed here. Choose an area and a period" };
+  await host.route(/parties\?report/, (route) => route.fulfill({ status: 409, json }), { times: 1 });
+  await press(host, "Check…");
+  await press(host, "Area…");
+  await waitVisible(host, "Tiles visible");
+  ignoreFaults(/409/);
+  await tab(host, "reports");
+  await press(host, "Check…");
+  await press(host, "Dismiss report");
+  await waitVisible(host, "No open reports");
+});
+
+check("the desk warns only if an unticked picture can lose tiles, and a spared painter's report closes", async () => {
+  await openReport("Fred", 284, 80);
+  const scribble = picture(host, "2 people");
+  const warning = host.getByText(/also painted in no\.\s2/);
+  assert.match(await scribble.innerText(), /same people as no\.\s2/);
+  await touch(host, scribble);
+  await waitVisible(host, "25 tiles will change");
+  assert.ok(await warning.isHidden());
+  const ban = host.getByLabel("Also ban");
+  await touch(host, ban);
+  assert.ok(await warning.isHidden(), "their other picture is older");
+  await touch(host, ban);
+  await touch(host, picture(host, "Bob"));
+  await waitVisible(host, "72 tiles will change");
+  await warning.waitFor();
+  await checkDesk(host, "pictures-warning");
+  await touch(host, picture(host, "Bob"));
+  await press(host, "Check the names…");
+  await touch(host, host.getByRole("checkbox", { name: "Ann" }));
+  await press(host, "Preview");
+  await waitVisible(host, "12 tiles will change");
+  await confirmStep(host);
+  await waitVisible(host, "No open reports");
+});
+
 check("a report on a cleaned tile shows the drawing too, and the host can spare one of its painters", async () => {
   await paint(["Grim", "Snarl", "Tim"], tilesOf({ x: 150, y: 20, width: 7, height: 5 }), BLACK);
   await paint(["Cleo"], tilesOf({ x: 152, y: 21, width: 3, height: 2 }), BLANK);
@@ -66,9 +121,12 @@ check("a report on a cleaned tile shows the drawing too, and the host can spare 
   await press(host, "Check the names…");
   await touch(host, entry(host, "Tim").getByRole("checkbox"));
   await press(host, "Preview");
-  await touch(host, host.getByLabel("Also ban 2 people"));
+  await touch(host, host.getByLabel("Also ban 2 people for 12 hr"));
+  await host.getByLabel("How long").selectOption({ label: "1 hr" });
+  await waitVisible(host, "Also ban 2 people for 1 hr", ".desk-pinned");
   await confirmStep(host);
   assert.deepEqual(await bannedUsers(), ["Grim", "Snarl"]);
+  await waitVisible(host, "No open reports");
 });
 
 check("an outline goes with its filling, and a tap or Enter adds the painter of what is left", async () => {
@@ -89,10 +147,15 @@ check("an outline goes with its filling, and a tap or Enter adds the painter of 
   };
   await tapTile(203, 64);
   await waitVisible(host, "Nobody else painted that tile");
+  const searches = [];
+  await host.route(/parties\?tile/, (route) => (searches.push(route) > 1 ? route.continue() : undefined));
   await tapTile(203, 61);
-  await waitVisible(host, "Also ban 2 people");
+  await until(() => searches.length > 0);
   await lookAt(host, 203, 67, 16);
   await host.locator("#board").press("Enter");
+  await lookAt(host, 203, 63, 16);
+  assert.equal(searches.length, 1, "the second search waits for the first");
+  await searches[0].continue();
   await waitVisible(host, "54 tiles will change");
   await confirmStep(host);
   await waitPlain({ ...all, height: 8 }, BLANK);
@@ -111,6 +174,7 @@ check("a spot with 300 scribblers has a short list, in every language on the sma
   const shown = host.locator(".desk-party:visible");
   assert.equal(await shown.count(), 6);
   await waitVisible(host, /not listed \(2\d\d\)/);
+  assert.doesNotMatch(await host.innerText(".desk-parties"), /no\.\s(\d, )*([7-9]|\d\d)|same people/);
   await checkDesk(host, "pictures-many");
   await press(host, "More pictures");
   assert.equal(await shown.count(), 24);
@@ -120,6 +184,8 @@ check("a spot with 300 scribblers has a short list, in every language on the sma
     await setLanguage(host, language);
     await tab(host, "reports");
     await touch(host, host.locator(".desk-report .main"));
+    await shown.first().waitFor();
+    await checkLayout(host, language);
     await shown.first().getByRole("checkbox").press("Space");
     await host.locator(".desk-switch").waitFor();
     await checkLayout(host, language);

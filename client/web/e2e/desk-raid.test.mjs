@@ -55,7 +55,7 @@ const report = (reporter, x, y) => api("/api/v1/reports", {
 async function previewRaid(page, title) {
   await pollFor(page, page.locator("#desk-open .desk-badge"));
   await touch(page, page.locator("#desk-open"));
-  await press(page, "Remove…", page.locator(".desk-report"));
+  await press(page, "Check…", page.locator(".desk-report"));
   await touch(page, picture(page, title));
   await touch(page, page.getByLabel("Also ban"));
   await waitVisible(page, "Whole board");
@@ -89,7 +89,7 @@ check("a troll with 200 names is gone in at most 6 taps", async () => {
   await press(host, "Whole board");
   await pollFor(host, entry(host, "201 names"));
   await press(host, "Remove…", entry(host, "201 names from one network, all new in the last"));
-  for (const text of ["Ban 200 names for 12 hr", "left out: Mo.", "only their provider"]) await waitVisible(host, text);
+  for (const text of ["Ban 200 people for 12 hr", "left out: Mo.", "only their provider"]) await waitVisible(host, text);
   await press(host, "Cancel");
   await touch(host, host.locator(".desk-area .close"));
   await press(host, "Hide the desk");
@@ -104,7 +104,7 @@ check("a troll with 200 names is gone in at most 6 taps", async () => {
     await confirmStep(host);
   });
   assert.ok(taps <= 6, `${taps} taps`);
-  await waitVisible(host, "Banned 200 names. Their network is closed");
+  await waitVisible(host, "Banned 200 people. Their network is closed");
   await waitBoard(clean);
   assert.deepEqual(await bannedUsers(), [guests[0], ...trolls].sort());
   await host.locator("#desk-reports .desk-badge").waitFor({ state: "hidden" });
@@ -163,7 +163,7 @@ check("the smallest phone searches and pages the lists, and one undo reverses th
   await entry(host, "Rolled back everybody").getByText("This was undone.").waitFor();
   await host.getByLabel("Find a name or a note").fill("Hedy");
   await entry(host, "Undid the actions of Mo").getByText("120 bans").waitFor();
-  await press(host, "Undo", entry(host, "Banned and rolled back 200 names"));
+  await press(host, "Undo", entry(host, "Banned and rolled back 200 people"));
   await waitVisible(host, "200 placements will return");
   await confirmStep(host);
   assert.deepEqual(await bannedUsers(), [guests[0]]);
@@ -316,7 +316,18 @@ check("the filters and a report find an audience from 120 networks, and it is go
   await checkDesk(host, "filters");
   await report(guests[147], FLAG.x + 5, FLAG.y + 5);
   await tab(host, "reports");
-  await press(host, "Remove…", host.locator(".desk-report"));
+  const setRole = (role) => adminApi("moderators", "POST", { name: audience[0], role, existing: true });
+  await setRole("moderator");
+  await press(host, "Check…", host.locator(".desk-report"));
+  await touch(host, picture(host, "120 people"));
+  await waitVisible(host, `left out: ${audience[0]}.`);
+  await lookAt(host, FLAG.x, FLAG.y, 16);
+  await host.locator("#board").press("Enter");
+  await waitVisible(host, "A moderator or host painted that tile");
+  assert.equal(await host.locator(".desk-party :checked").count(), 1, "the artist below is not chosen");
+  await press(host, "Cancel");
+  await setRole("");
+  await press(host, "Check…", host.locator(".desk-report"));
   await touch(host, picture(host, "120 people"));
   await press(host, "Check the names…");
   await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();

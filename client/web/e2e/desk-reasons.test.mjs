@@ -51,13 +51,28 @@ check("a report of a bot shows that player's timing, and a ban hits nobody else"
   await until(async () => (await openReports()).length === 0);
 });
 
+check("an unusual timing gets a warning, and its screen can dismiss the report", async () => {
+  // A real one takes at least 30 minutes.
+  await page.route(/timing\?user/, async (route) => {
+    const json = await (await route.fetch()).json();
+    json.players[0].facts.unusual = true;
+    await route.fulfill({ json });
+  });
+  await report("Ann", "bot");
+  await checkReport("painted by Ann");
+  await waitVisible(page, "can hardly keep this up", ".desk-step .desk-warning");
+  await checkDesk(page, "timing-unusual");
+  await press(page, "Dismiss report");
+  await waitVisible(page, "No open reports");
+});
+
 async function rename(name) {
   await press(page, "Rename…");
   await page.getByLabel("New name").fill(name);
   await confirmStep(page);
 }
 
-check("a report of a name shows all of it, and a rename settles the report", async () => {
+check("a report of a name shows all of it, a rename settles the report, and a ban can follow", async () => {
   await report(RUDE, "text");
   await checkReport("Offensive words or name");
   await waitVisible(page, RUDE, ".desk-step");
@@ -65,6 +80,9 @@ check("a report of a name shows all of it, and a rename settles the report", asy
   await rename("Polite");
   await until(async () => (await openReports()).length === 0);
   assert.equal((await api("/api/v1/tiles/0/1")).user, "Polite");
+  await press(page, "Ban…");
+  await confirmStep(page);
+  await waitVisible(page, "Banned Polite");
 });
 
 check("a rename does not settle a report of the picture that has joined it", async () => {
@@ -74,5 +92,6 @@ check("a rename does not settle a report of the picture that has joined it", asy
   await rename("Anna");
   await pollFor(page, entry(page, "Offensive picture"));
   assert.equal((await openReports()).length, 1);
-  assert.ok(!(await highlighted(page)).includes("Check…"));
+  await checkReport("Offensive picture");
+  await waitVisible(page, "Which of these should go?");
 });

@@ -61,6 +61,7 @@ func TestDeskPictures(t *testing.T) {
 
 // slowTrollAndScribblers returns a history as CSV. A troll places a tile every five hours, from (20, 20) to (24, 20).
 // 300 people scribble around (350, 50), each at a time of their own.
+// Near (280, 80), Bob paints a bar. Later, Ann and Amy paint a picture, and a day after that a scribble.
 func slowTrollAndScribblers() []byte {
 	csv := []byte("ts,user,x_coordinate,y_coordinate,color\n")
 	add := func(hoursAgo int, user string, x, y, colour int) {
@@ -71,6 +72,16 @@ func slowTrollAndScribblers() []byte {
 		for i := range 6 {
 			add(400-person, fmt.Sprint("Scribbler ", person), 340+person%7*3+i%3, 40+person%11*2+i/3, 1+person%15)
 		}
+	}
+	for i := range 12 {
+		add(70, "Bob", 270+i%6, 86+i/6, 5)
+	}
+	pair := []string{"Ann", "Amy"}
+	for i := range 35 {
+		add(54, pair[i%2], 270+i%7, 80+i/7, 13)
+	}
+	for i := range 25 {
+		add(30, pair[i%2], 284+i%5, 80+i/5, 3)
 	}
 	for i := range 5 {
 		add(25-5*i, "Slowpoke", 20+i, 20, 3)

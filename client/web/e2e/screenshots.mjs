@@ -63,7 +63,7 @@ test("the desk, with the pictures of a report", async () => {
   const page = await open(DESKTOP, `/${new URL(link).hash}`);
   await page.locator("#desk-welcome").waitFor(WAIT);
   await page.click("#desk-reports");
-  await page.getByRole("button", { name: "Remove…" }).click();
+  await page.getByRole("button", { name: "Check…" }).click();
   await page.locator(".desk-party").first().click();
   await page.getByRole("button", { name: "Before" }).click();
   await waitIdle(page);

@@ -229,8 +229,8 @@ chapter("the host's desk", async () => {
   await stop(host, "desk-report-more", ".desk-foot");
   await touch(host, host.locator(".desk-foot button"));
   await touch(host, host.locator(".desk-report .main").first());
-  await stop(host, "desk-raid", ".desk-foot");
-  await touch(host, host.locator(".desk-step li .main"));
+  await stop(host, "desk-pictures", ".desk-pinned");
+  await touch(host, host.locator(".desk-party").first());
   await host.waitForSelector(".desk-switch");
   await stop(host, "desk-rollback", ".desk-foot");
   await host.keyboard.press("Escape");

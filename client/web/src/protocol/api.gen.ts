@@ -623,6 +623,8 @@ export type Party = {
     readonly tiles: readonly number[];
     /** @description The time of their first placement in this picture. */
     readonly since_ms: number;
+    /** @description For each of users, the time of their last placement in this picture. */
+    readonly last_ms: readonly number[];
     /** @description The indexes of the listed parties that they have painted over. */
     readonly covered?: readonly number[];
     /** @description One of them has sent the report. */

@@ -22,7 +22,7 @@ const (
 )
 
 // removalSteps says how a host removes the troll.
-const removalSteps = "Desk > Reports > Remove, then the scribble and \"Also ban\""
+const removalSteps = "Desk > Reports > Check, then the scribble and \"Also ban\""
 
 // reportedTile belongs to the scribble and to no design. So no honest player paints it, and the report names the troll.
 var reportedTile = board.Point{X: 62, Y: 29}

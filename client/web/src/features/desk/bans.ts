@@ -51,6 +51,11 @@ export class BanFields {
     return Number(this.length.value);
   }
 
+  /** The length as a part of a sentence, such as "for 12 hr". */
+  get lengthText(): string {
+    return this.lengthMs === Infinity ? t("desk.permanently") : t("desk.forTime", { time: duration(this.lengthMs) });
+  }
+
   /** Returns the ban's end and reason for a request. */
   read(): { readonly untilMs: number; readonly reason: string } {
     this.#fromMs ??= this.#desk.nowMs;

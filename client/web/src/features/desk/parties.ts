@@ -3,13 +3,16 @@
 import { h, setText, t } from "../../app.js";
 import type { Painter, Painters, Parties, Party, Rect, Report } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
+import { dismissButton, reasonsOf, settle } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
 import { chooseNames } from "./network-groups.ts";
 import { partyCard, type PartyCard } from "./party-card.ts";
 import { openPreview, type Plan } from "./preview.ts";
-import { planRemoval, planTilesOnly, REMOVAL_USERS_MAX, type Sanctions } from "./rollback.ts";
-import { union } from "./scope.ts";
-import { messageOf } from "./server.ts";
+import {
+  JOB_USERS_MAX, planRemoval, planTilesOnly, REMOVAL_USERS_MAX, type Request, type Sanctions,
+} from "./rollback.ts";
+import { union, type Period } from "./scope.ts";
+import { codeOf, messageOf } from "./server.ts";
 import { check, hint, row, stack } from "./widgets.ts";
 
 /** The board shows this many tiles around the chosen pictures, so that the moderator sees what is left. */
@@ -29,6 +32,25 @@ export function showParties(desk: Desk, found: Parties, report?: Report): Promis
   return new PartiesStep(desk, found, report).open();
 }
 
+/** Opens the step for the parties around a reported tile. */
+export function showPartiesOfReport(desk: Desk, report: Report): Promise<void> {
+  return findParties(desk, { report: report.id }).then(
+    (found) => showParties(desk, found, report),
+    (err) => showSearchFailure(desk, err, report),
+  );
+}
+
+function listPainters(desk: Desk, rect: Rect, period?: Period): void {
+  desk.closeStep();
+  desk.showPainters(withMargin(desk, rect), period);
+}
+
+/** The server refuses to search a spot that is too busy. The notice then leads to the tab "Area". */
+function showSearchFailure(desk: Desk, err: unknown, { x, y }: Tile): void {
+  const area = desk.button(`${t("desk.tab.area")}…`, () => listPainters(desk, { x, y, width: 1, height: 1 }));
+  desk.showNotice("bad", messageOf(err), codeOf(err) === "refused" ? area : "");
+}
+
 class PartiesStep {
   readonly #desk: Desk;
   readonly #report: Report | undefined;
@@ -36,10 +58,14 @@ class PartiesStep {
   readonly #cards: PartyCard[] = [];
   /** The IDs that the moderator has unticked in the list of names. */
   readonly #spared = new Set<string>();
+  /** Taps on the board wait for each other, because the server runs only a few searches at a time. */
+  #taps = Promise.resolve();
 
   readonly #advice = h("p", { class: "desk-hint desk-advice", role: "status" });
   readonly #grid = h("div", { class: "desk-parties" });
   readonly #more: HTMLElement;
+  readonly #warning = h("p", { class: "desk-warning", role: "alert" });
+  readonly #dismiss: HTMLElement | undefined;
   readonly #checkNames: HTMLButtonElement;
   readonly #ban = h("input", { type: "checkbox" });
   readonly #banLabel = h("span");
@@ -55,6 +81,7 @@ class PartiesStep {
     this.#leftOut = found.left_out;
     for (const [i, party] of found.parties.entries()) this.#addCard(party).element.hidden = i >= PICTURES_SHOWN;
     this.#more = desk.button(t("desk.party.more"), () => this.#showAll());
+    this.#dismiss = report && dismissButton(desk, report);
     this.#checkNames = desk.button(`${t("desk.chooseNames")}…`, () => this.#chooseNames());
     this.#banFields = new BanFields(desk, "ticked");
     this.#banOptions = stack(this.#banFields.element, check(this.#everywhere, t("desk.everywhere")), this.#closeOption);
@@ -63,25 +90,25 @@ class PartiesStep {
   async open(): Promise<void> {
     const desk = this.#desk;
     const { placing } = desk.page;
-    const listPainters = () => {
-      const { rect, since_ms } = this.#cards[0]!.party;
-      desk.closeStep();
-      desk.showPainters(withMargin(desk, rect), { since_ms });
-    };
+    const { rect, since_ms } = this.#cards[0]!.party;
+    const byHand = desk.button(t("desk.chooseByHand"), () => listPainters(desk, rect, { since_ms }));
     const leftOut = this.#leftOut > 0 ? hint(t("desk.party.leftOut", { n: this.#leftOut })) : "";
     this.#update();
     await openPreview(desk, {
       words: () => [t("desk.party.title"), this.#ban.checked ? t("desk.party.removeAndBan") : t("desk.party.remove")],
       isQuestion: true,
       above: [this.#advice, this.#grid, this.#more, leftOut],
-      controls: [this.#banOptions, row(this.#checkNames, desk.button(t("desk.chooseByHand"), listPainters))],
-      pinned: check(this.#ban, this.#banLabel),
+      controls: [this.#banOptions, row(this.#checkNames, byHand)],
+      pinned: { warning: this.#warning, controls: [check(this.#ban, this.#banLabel), this.#dismiss ?? ""] },
       key: () => [this.#users, this.#chosen.length > 0 && this.#scope, this.#ban.checked, this.#everywhere.checked],
       plan: () => this.#plan(),
       onChange: () => this.#update(),
       onClose: () => (placing.onPick = null),
     });
-    placing.onPick = (tile) => void this.#addPainter(tile).catch((err) => desk.showNotice("bad", messageOf(err)));
+    placing.onPick = (tile) => {
+      const seen = this.#request;
+      this.#taps = this.#taps.then(() => this.#addPainter(tile, seen)).catch((e) => showSearchFailure(desk, e, tile));
+    };
   }
 
   get #chosen(): Party[] {
@@ -110,6 +137,31 @@ class PartiesStep {
     };
   }
 
+  /** The rollback for the current choice, unless nobody is chosen. */
+  get #request(): Request | undefined {
+    const users = this.#users;
+    if (users.length === 0) return undefined;
+    const { rect, since_ms } = this.#scope;
+    return { users, since_ms, rect: this.#ban.checked && this.#everywhere.checked ? undefined : rect };
+  }
+
+  get #leavesOutStaff(): boolean {
+    return this.#ban.checked || this.#users.length > JOB_USERS_MAX;
+  }
+
+  /** The unticked cards that can lose tiles, because a rollback has one area and one period for all its users. */
+  get #alsoHit(): PartyCard[] {
+    const request = this.#request;
+    if (!request) return [];
+    const users = new Set(this.#leavesOutStaff ? this.#players : request.users);
+    // A tap on the board chooses one person's part of a picture. The moderator wants that part to go.
+    const singles = this.#chosen.filter((party) => party.names === 1);
+    const isChosen = (id: string, lastMs: number) => singles.some((p) => p.users[0] === id && p.last_ms[0] === lastMs);
+    const loses = (id: string, lastMs: number) => users.has(id) && lastMs >= request.since_ms && !isChosen(id, lastMs);
+    return this.#cards.filter(({ box, party }) =>
+      !box.checked && party.users.some((id, i) => loses(id, party.last_ms[i]!)) && hasTileIn(party, request.rect));
+  }
+
   /** The network from which all chosen people have joined, if they are several. */
   get #network(): string | undefined {
     const networks = new Set(this.#chosen.map((party) => party.network));
@@ -134,32 +186,37 @@ class PartiesStep {
     const n = this.#players.length;
     const isEmpty = this.#chosen.length === 0;
     setText(this.#advice, isEmpty ? t("desk.party.advice") : t("desk.party.tapRest"));
-    setText(this.#banLabel, n === 0 ? t("desk.party.banNobody") : t("desk.party.ban", { n }));
+    const length = this.#banFields.lengthText;
+    setText(this.#banLabel, n === 0 ? t("desk.party.banNobody") : t("desk.party.ban", { n, length }));
     this.#ban.disabled = n === 0;
     this.#ban.checked &&= n > 0;
     this.#banOptions.hidden = !this.#ban.checked;
     this.#closeOption.hidden = !this.#network;
     this.#checkNames.hidden = isEmpty;
+    if (this.#dismiss) this.#dismiss.hidden = !isEmpty;
+    const alsoHit = this.#alsoHit;
+    const numbers = alsoHit.map((card) => this.#cards.indexOf(card) + 1).join(", ");
+    setText(this.#warning, numbers && t("desk.party.alsoHit", { numbers }));
+    for (const card of alsoHit) card.element.hidden = false;
+    for (const card of this.#cards) card.referTo(this.#cards);
     this.#more.hidden = this.#cards.every((card) => !card.element.hidden);
   }
 
   async #plan(): Promise<Plan> {
     const desk = this.#desk;
-    const users = this.#users;
-    if (users.length === 0) return this.#emptyPlan();
-    const { rect, since_ms } = this.#scope;
-    const isEverywhere = this.#ban.checked && this.#everywhere.checked;
-    const request = { users, since_ms, rect: isEverywhere ? undefined : rect };
+    const request = this.#request;
+    if (!request) return this.#emptyPlan();
+    const { rect } = this.#scope;
     const plan = this.#ban.checked
       ? await planRemoval(desk, request, () => this.#sanctions())
       : await planTilesOnly(desk, request, this.#players);
     const { run } = plan;
-    const cut = users.length === REMOVAL_USERS_MAX ? hint(t("desk.crowdCut", { n: REMOVAL_USERS_MAX })) : "";
+    const cut = request.users.length === REMOVAL_USERS_MAX ? hint(t("desk.crowdCut", { n: REMOVAL_USERS_MAX })) : "";
     return {
       ...plan,
       view: withMargin(desk, rect),
       summary: [...plan.summary, cut],
-      run: run && (() => run().then(() => this.#settleReport())),
+      run: run && (() => run().then((rollback) => this.#settleReport(rollback))),
     };
   }
 
@@ -176,22 +233,27 @@ class PartiesStep {
     return { ban_until_ms: untilMs, reason, ...(network && { close_network: network }) };
   }
 
-  /** A rollback settles a report only if it hides the reported tile. That tile may belong to an innocent party. */
-  async #settleReport(): Promise<void> {
-    const { server } = this.#desk;
-    const id = this.#report?.id;
-    if (!id || this.#cards[0]!.box.checked) return;
-    // After a failure, the report stays in the list. The notice of the removal, with its Undo, matters more.
-    await server.send("POST", `reports/${id}`, { state: "settled" }).catch(() => {});
-    await server.refresh();
+  /** By itself, a rollback settles a report only if it hides the reported tile. That tile's painter may be innocent. */
+  async #settleReport(rollback: string | void): Promise<void> {
+    const report = this.#report;
+    if (!report || !rollback) return;
+    // Without the reason "picture", the moderator has seen the name first. So "text" stands for painted words.
+    const drawing = reasonsOf(report).has("picture") ? "picture" : "text";
+    await settle(this.#desk, report.id, [drawing, "other"], rollback);
   }
 
-  /** Chooses the person whose placement the preview shows on a tile. */
-  async #addPainter(tile: Tile): Promise<void> {
+  /** Chooses the person whose placement the preview showed on a tile. seen is the rollback at the time of the tap. */
+  async #addPainter(tile: Tile, seen: Request | undefined): Promise<void> {
+    if (!this.#grid.isConnected) return;
     const { parties } = await findParties(this.#desk, { tile: `${tile.x},${tile.y}` });
     if (!this.#grid.isConnected) return;
-    const party = parties.find((painter) => !this.#removes(painter, tile));
-    if (!party) return setText(this.#advice, t("desk.party.noPainter"));
+    const isLeftOut = (painter: Party) => painter.staff !== undefined && this.#leavesOutStaff;
+    const party = parties.find((painter) => isLeftOut(painter) || !seen || !removes(seen, painter, tile));
+    if (!party || isLeftOut(party)) {
+      setText(this.#advice, party ? t("desk.party.staffTile") : t("desk.party.noPainter"));
+      this.#advice.scrollIntoView({ block: "nearest" });
+      return;
+    }
     const keyOf = ({ users, since_ms, rect }: Party) => JSON.stringify([users, since_ms, rect]);
     const card = this.#cards.find((known) => keyOf(known.party) === keyOf(party)) ?? this.#addCard(party);
     this.#spared.delete(party.users[0]!);
@@ -199,14 +261,6 @@ class PartiesStep {
     card.box.checked = true;
     card.box.dispatchEvent(new Event("change", { bubbles: true }));
     card.element.scrollIntoView({ block: "nearest" });
-  }
-
-  /** Whether the choice already takes one painter's placement from a tile. */
-  #removes(painter: Party, { x, y }: Tile): boolean {
-    if (!this.#users.includes(painter.users[0]!)) return false;
-    const { rect, since_ms } = this.#scope;
-    const isInside = x >= rect.x && x < rect.x + rect.width && y >= rect.y && y < rect.y + rect.height;
-    return isInside && painter.since_ms >= since_ms;
   }
 
   /** Lists the chosen people, so that the moderator can spare some. */
@@ -223,6 +277,21 @@ class PartiesStep {
       return this.open();
     });
   }
+}
+
+/** Whether a rollback takes one painter's placement from a tile. */
+function removes({ users, rect, since_ms }: Request, painter: Party, tile: Tile): boolean {
+  return users.includes(painter.users[0]!) && contains(rect, tile) && painter.since_ms >= since_ms;
+}
+
+/** No area means the whole board. */
+function contains(area: Rect | undefined, { x, y }: Tile): boolean {
+  return !area || (x >= area.x && x < area.x + area.width && y >= area.y && y < area.y + area.height);
+}
+
+function hasTileIn({ rect, tiles }: Party, area: Rect | undefined): boolean {
+  const tileAt = (index: number) => ({ x: rect.x + (index % rect.width), y: rect.y + Math.floor(index / rect.width) });
+  return tiles.some((index, i) => i % 2 === 0 && contains(area, tileAt(index)));
 }
 
 function withMargin({ settings }: Desk, { x, y, width, height }: Rect): Rect {

@@ -1,6 +1,6 @@
 // One party's card: a picture of only their tiles, facts about them, and a tick box.
 
-import { agoWords, h, t, userWords } from "../../app.js";
+import { agoWords, h, setText, t, userWords } from "../../app.js";
 import type { Party } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 
@@ -13,22 +13,34 @@ export interface PartyCard {
   readonly party: Party;
   readonly box: HTMLInputElement;
   readonly element: HTMLElement;
+  /** Updates the lines that name other cards. They leave out hidden cards. */
+  referTo(cards: readonly PartyCard[]): void;
 }
 
 /** index is the card's place in the list, from 0. */
 export function partyCard(desk: Desk, party: Party, index: number): PartyCard {
   const box = h("input", { type: "checkbox" });
-  const covered = (party.covered ?? []).slice(0, COVERED_SHOWN).map((other) => other + 1);
+  const [samePeople, paintedOver] = [h("span"), h("span")];
+  const users = new Set(party.users);
+  const hasSamePeople = (other: Party) => other.names === party.names && other.users.every((id) => users.has(id));
+  const referTo = (cards: readonly PartyCard[]) => {
+    const twin = cards.findIndex((card, i) => i !== index && !card.element.hidden && hasSamePeople(card.party));
+    setText(samePeople, twin >= 0 && party.names > 1 ? t("desk.party.samePeople", { number: twin + 1 }) : "");
+    const covered = (party.covered ?? []).filter((i) => !cards[i]!.element.hidden);
+    const numbers = covered.slice(0, COVERED_SHOWN).map((i) => i + 1).join(", ");
+    setText(paintedOver, numbers && t("desk.party.covered", { numbers }));
+  };
   const element = h("label", { class: "desk-party" },
     box,
     h("b", {}, String(index + 1)),
     picture(desk, party),
-    h("strong", {}, party.names === 1 ? userWords(party.sample[0]!) : t("desk.party.people", { n: party.names })),
+    h("strong", {}, party.names === 1 ? userWords(party.sample[0]!) : t("desk.peopleCount", { n: party.names })),
+    samePeople,
     party.reported ? h("em", {}, party.names === 1 ? t("desk.party.reported") : t("desk.party.oneReported")) : "",
     h("span", {}, t("desk.party.began", { ago: agoWords(desk.nowMs - party.since_ms) })),
-    covered.length > 0 ? h("span", {}, t("desk.party.covered", { numbers: covered.join(", ") })) : "",
+    paintedOver,
   );
-  return { party, box, element };
+  return { party, box, element, referTo };
 }
 
 /** Draws the party's tiles. All other pixels stay transparent. */

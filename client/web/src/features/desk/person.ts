@@ -15,13 +15,18 @@ export const isMe = (desk: Desk, user = "") => user.toLowerCase() === desk.page.
 /** The server checks a name's length. maxlength counts UTF-16 units, so it would cut some valid names. */
 export const nameInput = () => h("input", { required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
 
-/** Asks for a player's new name. name is their whole current one. extra goes below the field. */
-export function confirmRename(desk: Desk, name: string, extra: Node | "" = "", onDone?: () => Promise<void>): void {
+/**
+ * Asks for a player's new name. name is their whole current one. extra goes below the field.
+ * onDone gets the new name, and returns a button for the notice.
+ */
+export function confirmRename(
+  desk: Desk, name: string, extra: Node | "" = "", onDone?: (user: string) => Promise<HTMLElement>,
+): void {
   const input = nameInput();
   const run = async () => {
     const now = await desk.server.send<Changed>("POST", "people/rename", { user: name, name: input.value.trim() });
-    await onDone?.();
-    desk.showNotice("good", t("desk.renamed", { user: now.display_name ?? now.user }));
+    const button = await onDone?.(now.user);
+    desk.showNotice("good", t("desk.renamed", { user: now.display_name ?? now.user }), button ?? "");
   };
   desk.openStep({
     title: question(t("desk.renameTitle", { user: name })),

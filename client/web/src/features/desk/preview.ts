@@ -40,8 +40,8 @@ export interface Plan extends Result {
   /** The board shows at least this, besides the tiles that would change. */
   readonly view?: Rect;
   readonly summary: readonly Child[];
-  /** Does it. A plan without run would change nothing. */
-  readonly run: (() => Promise<void>) | null;
+  /** Does it. A rollback returns the ID of its job or removal. A plan without run would change nothing. */
+  readonly run: (() => Promise<string | void>) | null;
 }
 
 interface Preview {
@@ -51,8 +51,8 @@ interface Preview {
   readonly isQuestion?: boolean;
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
-  /** A control that stays in sight while a long step scrolls. The warning and the switch then do so too. */
-  readonly pinned?: HTMLElement;
+  /** What stays in sight while a long step scrolls. The warning about the size and the switch then do so too. */
+  readonly pinned?: { readonly warning: Child; readonly controls: readonly Child[] };
   /** The step is risky even if its plan is not large. */
   readonly risky?: boolean | undefined;
   /** Returns the values of the controls on which the plan depends. */
@@ -123,7 +123,7 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const submit = desk.openStep({
     title: asQuestion(title),
     body: [pinned ? "" : sizeWarning, ...above, result, stack(...controls)],
-    pinned: pinned ? [sizeWarning, row(pinned, pictureSwitch.element)] : [],
+    pinned: pinned ? [sizeWarning, pinned.warning, row(...pinned.controls, pictureSwitch.element)] : [],
     marks,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),

@@ -4,13 +4,11 @@ import { h, t } from "../../app.js";
 import { isAnonymous, isErased } from "../../page/base/names.ts";
 import type { HistoryPage, Report } from "../../protocol/api.gen.ts";
 import { confirmBan } from "./bans.ts";
+import { dismissButton, reasonsOf, settle } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
 import { confirmRename } from "./person.ts";
 import { openTiming } from "./timing.ts";
 import { hint, row } from "./widgets.ts";
-
-/** The reasons of a report and of those that were merged into it. */
-const reasonsOf = (r: Report) => new Set<string>([r.reason, ...(r.later?.match(/^\w+/gm) ?? [])]);
 
 /**
  * Returns the main button for a report about a tile's painter. It returns null if the report is about a group,
@@ -25,23 +23,26 @@ export function painterButton(desk: Desk, r: Report, openDrawing: () => unknown)
     return desk.button(`${t("desk.reason.check")}…`, () => openReportedName(desk, r, drawing()), "main");
   }
   if (!reasons.has("bot")) return null;
-  const open = () => openTiming(desk, r.user, drawing(), () => settle(desk, r.id, "bot"));
+  const open = () => openTiming(desk, r.user, [drawing(), dismissButton(desk, r)], () => settle(desk, r.id, ["bot"]));
   return desk.button(`${t("desk.reason.check")}…`, open, "main");
 }
 
 /** The reason "text" stands for a name or for painted words, so the step also leads to the drawing. */
 async function openReportedName(desk: Desk, r: Report, drawing: HTMLElement): Promise<void> {
   const name = await wholeName(desk, r);
-  const rename = () => confirmRename(desk, name, "", () => settle(desk, r.id, "text"));
-  const ban = () => confirmBan(desk, [r.user]);
+  const banButton = (user: string) => desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [user]));
+  const rename = () => confirmRename(desk, name, "", async (renamed) => {
+    await settle(desk, r.id, ["text"]);
+    return banButton(renamed);
+  });
   desk.openStep({
     title: t("desk.reason.nameTitle"),
     body: [
       h("p", { class: "desk-name", dir: "auto" }, name),
-      row(desk.button(`${t("desk.rename")}…`, rename), desk.button(`${t("desk.ban")}…`, ban)),
+      row(desk.button(`${t("desk.rename")}…`, rename), banButton(r.user)),
       hint(t("desk.reason.nameEffect")),
       h("p", {}, t("desk.reason.painted")),
-      drawing,
+      row(drawing, dismissButton(desk, r)),
     ],
   });
 }
@@ -50,16 +51,4 @@ async function openReportedName(desk: Desk, r: Report, drawing: HTMLElement): Pr
 async function wholeName(desk: Desk, r: Report): Promise<string> {
   const history = await desk.server.get<HistoryPage>(`tiles/${r.x}/${r.y}/history`).catch(() => null);
   return history?.items.find((placement) => placement.user === r.user)?.display_name ?? r.user;
-}
-
-/** Closes a report after the moderator has dealt with a reason, unless it has other reasons by now. */
-async function settle(desk: Desk, id: string, reason: string): Promise<void> {
-  try {
-    const report = (await desk.server.get<Report[]>("reports")).find((r) => r.id === id);
-    if (report?.state !== "open" || [...reasonsOf(report)].some((other) => other !== reason)) return;
-    await desk.server.send("POST", `reports/${id}`, { state: "settled" });
-    await desk.server.refresh();
-  } catch {
-    // The ban or the rename has worked, and must not look as if it had failed. The report stays in the list.
-  }
 }

@@ -1,12 +1,13 @@
-// One report: a picture of the reported thing, the players' words, and the buttons Remove, Dismiss and More.
+// One report: a picture of the reported thing, the players' words, and the buttons that deal with it.
 
 import { agoWords, h, t, url, userWords } from "../../app.js";
 import type { GroupDetails, Report } from "../../protocol/api.gen.ts";
 import { clamp } from "../../protocol/grid.ts";
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
+import { dismissButton } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
-import { findParties, showParties } from "./parties.ts";
+import { showPartiesOfReport } from "./parties.ts";
 import { nameButton } from "./person.ts";
 import {
   authorText, confirmDeleteTemplate, confirmRemoveGroup, openGroup, removeGroupButton, templatePicture,
@@ -112,21 +113,14 @@ function chooseReporters(desk: Desk, r: Report): void {
 
 /** The report's three buttons. More opens a step with the rarer actions, about the given subject. */
 function buttons(desk: Desk, r: Report, remove: () => unknown, subject: string, rare: () => Child[]): HTMLElement {
-  const dismiss = async () => {
-    try {
-      await desk.server.send("POST", `reports/${r.id}`, { state: "dismissed" });
-    } finally {
-      desk.changed();
-      await desk.server.refresh();
-    }
-  };
+  const label = r.group ? t("desk.remove") : t("desk.reason.check");
   const more = () => {
     const reporters = desk.button(`${t("desk.reporters")}…`, () => chooseReporters(desk, r));
     desk.openStep({ title: subject, body: [...rare(), reporters] });
   };
   return row(
-    painterButton(desk, r, remove) ?? desk.button(`${t("desk.remove")}…`, remove, "main"),
-    desk.button(t("desk.dismissReport"), dismiss),
+    painterButton(desk, r, remove) ?? desk.button(`${label}…`, remove, "main"),
+    dismissButton(desk, r, t("desk.dismissReport")),
     desk.button(`${t("desk.more")}…`, more),
   );
 }
@@ -148,7 +142,7 @@ function tileReportItem(desk: Desk, r: Report): HTMLElement {
     nameButton(desk, r.user),
     timingButton(desk, r.user),
   ];
-  const remove = async () => showParties(desk, await findParties(desk, { report: r.id }), r);
+  const remove = () => showPartiesOfReport(desk, r);
   const lines = [subject, ...reportLines(desk, r)];
   const element = item(reasonText(r.reason), lines, ...quotes(r), buttons(desk, r, remove, subject, rare));
   element.prepend(picture(desk, r));

@@ -8,7 +8,7 @@ import { groupChangesText } from "./player-groups.ts";
 import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
 import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
-import { check, duration, hint, nameList, names, warning, type Child } from "./widgets.ts";
+import { check, hint, nameList, names, warning, type Child } from "./widgets.ts";
 
 /** The server refuses a job with more users. */
 export const JOB_USERS_MAX = 50;
@@ -41,6 +41,11 @@ const outsideText = (desk: Desk, { rect }: Scope) => !isWholeBoard(desk, rect) &
 function effectText(plan: RollbackPlan | RemovalPlan): string {
   const { tiles, hidden = 0 } = plan;
   return isEmpty(plan) ? t("desk.nothing") : sentences(changesText(tiles), hidden > 0 && t("desk.hides", { n: hidden }));
+}
+
+/** Names the moderators and hosts whose tiles stay. */
+function leftOutLine({ left_out }: RemovalPlan): Child {
+  return left_out.length > 0 ? h("p", { class: "desk-banned" }, t("desk.leftOut", { users: nameList(left_out) })) : "";
 }
 
 /** Says what a rollback has done. */
@@ -91,8 +96,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
     const players = targets.filter((target) => !target.role);
     const users = names((isRemoval() && players.length > 0 ? players : targets).map((target) => target.user));
     if (ban.lengthMs === 0) return [t("desk.rollbackTitle", { users }), t("desk.rollback")];
-    const length = ban.lengthMs === Infinity ? t("desk.permanently") : t("desk.forTime", { time: duration(ban.lengthMs) });
-    return [t("desk.removalTitle", { users, length }), t("desk.removal")];
+    return [t("desk.removalTitle", { users, length: ban.lengthText }), t("desk.removal")];
   };
   return openPreview(desk, {
     words,
@@ -110,7 +114,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
 }
 
 /** No users means everybody. */
-type Request = Scope & { readonly users: readonly string[] };
+export type Request = Scope & { readonly users: readonly string[] };
 export type Sanctions = Pick<RemovalRequest, "ban_until_ms" | "reason" | "close_network">;
 
 const isEmpty = ({ tiles, hidden, events = [] }: RollbackPlan | RemovalPlan) => tiles === 0 && !hidden && events.every((event) => event.left_out);
@@ -122,6 +126,7 @@ async function planJob(desk: Desk, request: Request): Promise<Plan> {
     const job = await runJob(desk, request, plan.job);
     if (job === null) return desk.showNotice("busy", t("desk.nothing"));
     desk.showNotice("good", sentences(outcomeText(job.placed, plan), outside), undoButton(desk, job, job));
+    return job.id;
   };
   const summary = [h("p", {}, sentences(effectText(plan), outside)), hint(scopeText(desk, plan.job))];
   return { ...plan, area: plan.job.rect, summary, run: isEmpty(plan) ? null : run };
@@ -151,8 +156,10 @@ export async function planTilesOnly(desk: Desk, request: Request, players: reado
     }
     const placed = Math.min(plan.tiles, jobs.reduce((sum, job) => sum + job.placed, 0)); // jobs may share tiles
     desk.showNotice("good", sentences(outcomeText(placed, plan), outside), desk.button(t("desk.undo"), undo));
+    return jobs[0]?.id;
   };
-  const summary = [h("p", {}, sentences(effectText(plan), outside)), hint(scopeText(desk, plan.removal))];
+  const effect = h("p", {}, sentences(effectText(plan), outside));
+  const summary = [effect, hint(scopeText(desk, plan.removal)), leftOutLine(plan)];
   return { ...plan, area: plan.removal.rect, summary, run: isEmpty(plan) ? null : run };
 }
 
@@ -205,11 +212,12 @@ export async function planRemoval(desk: Desk, request: Request, sanctions: () =>
     const outcome = sentences(outcomeText(removal.placed, plan), outside, banned, Boolean(removal.network) && t("desk.networkClosed"));
     desk.showNotice("good", outcome, undoRemovalButton(desk, removal));
     desk.onRemoved(removal.id);
+    return removal.id;
   };
   const summary = [
     h("p", {}, sentences(isEmpty(plan) ? changesText(0) : effectText(plan), outside, groupChangesText(plan.groups, false))),
     hint(scopeText(desk, plan.removal)),
-    plan.left_out.length > 0 ? h("p", { class: "desk-banned" }, t("desk.leftOut", { users: nameList(plan.left_out) })) : "",
+    leftOutLine(plan),
   ];
   return { ...plan, area: plan.removal.rect, summary, run: plan.removal.names > 0 ? run : null };
 }

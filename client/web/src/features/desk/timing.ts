@@ -45,11 +45,11 @@ function comparison({ players, ordinary }: Timing): Child[] {
 }
 
 /** Opens a player's timing. No button is highlighted, and each acts on this player alone. extra goes below them. */
-export function openTiming(desk: Desk, user: string, extra: Child = "", onBanned?: () => Promise<void>): void {
+export function openTiming(desk: Desk, user: string, extra: Child[] = [], onBanned?: () => Promise<void>): void {
   const buttons = row(
     desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [user], onBanned)),
     desk.button(`${t("desk.rollback")}…`, () => confirmUserRollback(desk, user)),
-    extra,
+    ...extra,
   );
   // The buttons come with the table, which would otherwise move them under a finger.
   const view = desk.load<Timing>(`timing?${new URLSearchParams({ user })}`, (found) => [...comparison(found), buttons]);

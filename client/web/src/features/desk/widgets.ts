@@ -93,7 +93,7 @@ export const openAreaText = (r: Rect | undefined) => (r?.width ? rectText(r) : t
 export const nameList = (users: readonly string[]) => new Intl.ListFormat(spoken()).format(users.map(userWords));
 
 /** Lists a few users, and counts more than that. users may be only the first of them. */
-export const names = (users: readonly string[], count = users.length) => (count > Math.min(NAMES_MAX, users.length) ? t("desk.nameCount", { n: count }) : nameList(users));
+export const names = (users: readonly string[], count = users.length) => (count > Math.min(NAMES_MAX, users.length) ? t("desk.peopleCount", { n: count }) : nameList(users));
 
 /** A length of time, exact to the second. */
 export function duration(ms: number): string {
