@@ -56,13 +56,20 @@ type ringEntry struct {
 // New returns the core of a feed with an empty board. frameNumber is 0, or the number of the last frame if the actor has restarted.
 func New(epoch, incarnation, frameNumber uint64, rules *partition.Rules) *Feed {
 	f := &Feed{
-		epoch: epoch, incarnation: incarnation, frameNumber: frameNumber, rules: rules, restarted: frameNumber > 0,
+		epoch: epoch, incarnation: incarnation, frameNumber: frameNumber, rules: rules,
 		chunks: map[board.ChunkID]*chunkCopy{}, gaps: map[board.BlockID]int64{},
 	}
-	if f.restarted {
-		f.resumable = frameNumber + 1
+	if frameNumber > 0 {
+		f.MarkRestarted()
 	}
 	return f
+}
+
+// MarkRestarted tells a new feed that clients may have got sequences from an earlier one.
+// That can happen before the first frame: when the board grows, clients get the sequences of the added chunks.
+func (f *Feed) MarkRestarted() {
+	f.restarted = true
+	f.resumable = f.frameNumber + 1
 }
 
 // FrameNumber returns the number of the newest frame.

@@ -35,6 +35,7 @@ type State struct {
 	Blocks              atomic.Int64  // blocks of the running regions
 	FrameNumber         atomic.Uint64 // of the newest frame
 	FeedSettingsVersion atomic.Uint64 // the settings version of that frame
+	FeedStarted         atomic.Bool   // lets the feed actor tell a restart from its first start
 	Seconds             Seconds
 	Loading             LoadingBlocks
 	Shards              ShardSettings
