@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"iter"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -19,23 +18,17 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// rankerTrap is a store that panics once, after it has given the ranker a commit.
+// rankerTrap is a store that panics once, when the ranker reads the bans. It has counted the commits by then.
 type rankerTrap struct {
 	store.Store
 	armed atomic.Bool
 }
 
-func (s *rankerTrap) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
-	return func(yield func(store.JournalEntry, error) bool) {
-		for entry, err := range s.Store.Journal(ctx, p, from) {
-			if !yield(entry, err) {
-				return
-			}
-			if p.Class == store.ClassBlock && calledByRanker() && s.armed.Swap(false) {
-				panic("a bug in the ranker")
-			}
-		}
+func (s *rankerTrap) Head(ctx context.Context, p store.Partition) (store.Head, error) {
+	if p == store.BanIndex() && calledByRanker() && s.armed.Swap(false) {
+		panic("a bug in the ranker")
 	}
+	return s.Store.Head(ctx, p)
 }
 
 func calledByRanker() bool { return bytes.Contains(debug.Stack(), []byte("/history/ranking.")) }
