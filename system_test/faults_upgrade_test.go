@@ -179,7 +179,7 @@ func (tr *trial) checkFeaturesWait(upgraded *node, version string) {
 	status, _, _ := upgraded.tryCtl("cluster", "status")
 	_, refusal, _ := upgraded.tryCtl("people", "rename", "newcomer 0", "renamed")
 	tr.t.Log("\n" + status + refusal)
-	if !strings.Contains(status, "features wait") || strings.Count(refusal, version) != 2 {
+	if !strings.Contains(status, "cannot be turned on yet") || strings.Count(refusal, version) != 2 {
 		tr.t.Errorf("the status and the refusal must name both old nodes")
 	}
 	if _, refusal, _ := upgraded.tryCtl("settings", "set", "--saved-turns", "2"); !strings.Contains(refusal, version) {

@@ -17,6 +17,7 @@ from placed_client.api.board import get_attachment, get_board_png, get_config, g
 from placed_client.api.node import get_openapi
 from placed_client.api.operators import (
     admin_get_export,
+    admin_get_parties,
     admin_get_raid,
     admin_get_settings,
     admin_post_attachment,
@@ -82,13 +83,14 @@ assert models.VerifyLine.from_dict(json.loads(last_line)).report.placements == 1
 # A ban without an end has the largest number of the API.
 call(admin_post_ban, client=operator, body=models.AdminPostBanBody.from_dict({"user": "troll", "unseen": True}))
 
-# The search for a raid needs one of its two optional arguments.
+# The searches for a raid and for parties each need one of their optional arguments.
 placed_ms = get_tile.sync(1, 2, client=stranger).at_ms
 assert call(admin_get_raid, client=operator, placement=f"1,2,{placed_ms}").user == "ann"
+assert call(admin_get_parties, client=operator, tile="1,2").parties[0].names == 1
 
 # Every other read that needs no argument works with the client's defaults. Most lists are empty here.
 readers = {"board/get": ann, "people/get": ann, "operators/admin_get": operator}
-left_out = ("get_events", "admin_get_raid")  # the event stream never ends
+left_out = ("get_events", "admin_get_raid", "admin_get_parties")  # the event stream never ends
 tried = 0
 for prefix, client in readers.items():
     for file in sorted(Path("placed-client/placed_client/api").glob(f"{prefix}_*.py")):
