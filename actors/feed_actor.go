@@ -41,7 +41,8 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.node.Rules())
-		if startedBefore := a.node.FeedStarted.Swap(true); startedBefore {
+		startedBefore := a.node.FeedStarted.Swap(true)
+		if startedBefore {
 			a.core.MarkRestarted()
 		}
 		if a.node.Observers.Any() {

@@ -38,7 +38,7 @@ func (c *Cluster) startGossip() error {
 		}
 	}
 	m.ProbeInterval, m.ProbeTimeout = c.config.ProbeInterval, c.config.ProbeTimeout
-	m.EnableCompression = false // it takes longer than sending the small packets. Members read both forms
+	m.EnableCompression = false // gossip packets are too small to gain from it. Members read both forms
 	m.GossipInterval = gossipEvery
 	m.SuspicionMult = c.config.SuspicionMult
 	m.SuspicionMaxTimeoutMult = 2

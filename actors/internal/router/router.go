@@ -36,7 +36,7 @@ type Actors struct {
 
 // Router delivers messages to actors, on this node or on another one. It is safe for concurrent use, and never blocks.
 type Router struct {
-	// Recent has the newest commits of all blocks, if this node runs the jobs of a board on Cassandra.
+	// Recent has the newest commits of all blocks, if this node runs the jobs and other nodes can use its store.
 	Recent recent.Commits
 
 	Local     Actors // set before any actor runs
