@@ -398,6 +398,19 @@ func TestSettingsApplyFromTheNextCommit(t *testing.T) {
 	})
 }
 
+func TestABanDoesNotCountAsAPlacement(t *testing.T) {
+	withNode(t, mem.New(), noCooldown, func(n *testNode) {
+		n.wantAccepted(n.place("alice", 1, 1, 1, 1))
+		if err := n.Ban(n.t.Context(), board.Ban{User: "bob", UntilMs: board.BannedForever, By: "op"}); err != nil {
+			t.Fatal(err)
+		}
+		metric, traffic := n.counter("placed_placements_total", "accepted"), n.TakeTraffic().Accepted
+		if metric != 1 || traffic != 1 {
+			t.Errorf("got %v placements in the metric and %v in the traffic, want only alice's in both", metric, traffic)
+		}
+	})
+}
+
 func TestBanStopsOnlyNewPlacements(t *testing.T) {
 	withNode(t, mem.New(), noCooldown, func(n *testNode) {
 		n.wantAccepted(n.place("alice", 1, 1, 1, 1))

@@ -41,11 +41,9 @@ const banAttemptsMax = 3
 // writeBan sends a ban to the user's actor, and waits until the ban is stored. The caller must first add the user to
 // the ban index (store.IndexBans), from which Operator.Bans lists the bans.
 func (o *Operator) writeBan(ctx context.Context, userID board.UserID, untilMs int64, note *store.BanNote) error {
+	ban := user.SetBan{User: userID, UntilMs: untilMs, Note: note, Upkeep: upkeep.Is(ctx)}
 	for attempt := 1; attempt <= banAttemptsMax; attempt++ { // writing the same ban twice does no harm
-		outcome, err := o.router.AwaitOutcome(ctx, func(to user.SessionRef) {
-			message := user.SetBan{User: userID, UntilMs: untilMs, Note: note, ReplyTo: to, Upkeep: upkeep.Is(ctx)}
-			o.router.ToUser(userID, message)
-		})
+		outcome, err := o.router.AwaitBan(ctx, ban)
 		switch {
 		case err != nil:
 			return unknownOutcome(err)

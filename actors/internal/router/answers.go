@@ -16,21 +16,30 @@ import (
 // remoteRequestTimeout is how long a request to another node waits for its answer.
 const remoteRequestTimeout = 5 * time.Second
 
-// waiterBit is set in the session ID of a waiter, and clear in the ID of a real session.
-const waiterBit wire.SessionID = 1 << 63
+const (
+	// waiterBit is set in the session ID of a waiter, and clear in the ID of a real session.
+	waiterBit wire.SessionID = 1 << 63
+	// banBit is also set if the waiter has sent a ban. A user actor answers bans and placements with the same message,
+	// but only placements count in the metrics.
+	banBit wire.SessionID = 1 << 62
+)
 
-// waiter holds the callback of a request that waits for an actor's answer. Only the field for the expected kind of
+// waiter holds the callback of a request that waits for an actor's answer. Only the callback for the expected kind of
 // answer is set. The callback must not block.
 type waiter struct {
 	outcome func(board.PlaceOutcome)
 	status  func(board.UserStatus)
 	tile    func(region.TileState)
 	jobs    func(envelope.JobsReply)
+
+	forBan bool // the outcome answers a ban, not a placement
 }
 
-// Answer counts an outcome in the metrics, and delivers it to a session or waiter on any node.
+// Answer delivers an outcome to a session or waiter on any node. It counts a placement's outcome in the metrics.
 func (r *Router) Answer(to user.SessionRef, outcome board.PlaceOutcome) {
-	r.node.Metrics.CountAnswer(&outcome)
+	if to.Session&banBit == 0 {
+		r.node.Metrics.CountAnswer(&outcome)
+	}
 	r.toSession(to, feed.Answered{Session: to.Session, Outcome: outcome})
 }
 
@@ -50,7 +59,7 @@ func (r *Router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 // toLocalSession delivers a message to a session or waiter of this node. It first records the answer to a placement,
 // which may turn a refusal into "unknown" (see remotePlacements.recordAnswer).
 func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessage) {
-	if m, ok := message.(feed.Answered); ok {
+	if m, ok := message.(feed.Answered); ok && to&banBit == 0 {
 		if r.node.Network != nil {
 			m.Outcome = r.remote.recordAnswer(to, m.Outcome)
 			message = m
@@ -82,6 +91,9 @@ func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessag
 // addWaiter registers a request and returns the address for its answer. The caller must call removeWaiter.
 func (r *Router) addWaiter(w waiter) user.SessionRef {
 	id := r.NewSessionID() | waiterBit
+	if w.forBan {
+		id |= banBit
+	}
 	r.waiters.Store(id, w)
 	return user.SessionRef{Node: r.node.Self.Address, Session: id}
 }
@@ -123,6 +135,15 @@ func (r *Router) AwaitOutcome(ctx context.Context, send func(replyTo user.Sessio
 	return node.Ask(ctx, func(reply func(board.PlaceOutcome)) {
 		to = r.addWaiter(waiter{outcome: reply})
 		send(to)
+	})
+}
+
+// AwaitBan sends a ban to the user's actor, and waits until that actor answers or ctx ends. It sets ban.ReplyTo.
+func (r *Router) AwaitBan(ctx context.Context, ban user.SetBan) (board.PlaceOutcome, error) {
+	defer func() { r.removeWaiter(ban.ReplyTo) }()
+	return node.Ask(ctx, func(reply func(board.PlaceOutcome)) {
+		ban.ReplyTo = r.addWaiter(waiter{outcome: reply, forBan: true})
+		r.ToUser(ban.User, ban)
 	})
 }
 

@@ -45,7 +45,7 @@ type Actors struct {
 }
 
 // Router delivers messages to actors, on this node or on another node. It is safe for concurrent use.
-// Only AwaitOutcome and AwaitStatus block.
+// Only the methods whose names begin with Await block.
 type Router struct {
 	Local     Actors // set before any actor runs
 	Ownership Ownership
@@ -65,8 +65,8 @@ type Router struct {
 func New(n *node.State) *Router {
 	r := &Router{node: n, Ownership: newOwnership(n), regions: map[board.RegionID]*actor.PID{}}
 	// Session IDs start at random, so that late answers for an earlier process reach no session.
-	// The top two bits stay clear: one is waiterBit, and the other leaves room to count up.
-	r.lastSession.Store(n.Env.Random() >> 2)
+	// The top three bits stay clear: waiterBit, banBit, and one that leaves room to count up.
+	r.lastSession.Store(n.Env.Random() >> 3)
 	return r
 }
 
