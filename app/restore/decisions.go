@@ -13,8 +13,7 @@ import (
 // This file finds out when a person last decided about each protecting setting of a board.
 // A protecting setting is a setting that is a protection. setting_rules.go lists them.
 //
-// Elsewhere, a ban or an erasure is a decision too. But the types decision, knownDecisions and decisionsBySetting are
-// only about settings. For them, a decision is the value and the plans that a person has given one setting.
+// A decision about a setting is the value and the plans that a person has given that setting.
 //
 // The history of the settings has the time of each decision.
 // But a decision that a restore has kept appears there with the time of the restore.
@@ -58,9 +57,10 @@ func (t decisionTime) nextStep() decisionTime { return decisionTime{t.AtMs, t.St
 // decision is the value and the plans that a person has given one setting.
 // It includes the effect of any later steps, such as a plan that has run (see decisionTime.Steps).
 type decision struct {
-	Time         decisionTime   `json:"time"`
-	Settings     board.Settings `json:"settings"`       // has only the value and the plans of that setting
-	EventStartMs int64          `json:"event_start_ms"` // when the current event of the decision's board began
+	Time     decisionTime   `json:"time"`
+	Settings board.Settings `json:"settings"` // has only the value and the plans of that setting
+	// EventStartMs identifies the event in which the decision was last in effect. The decision itself may be older.
+	EventStartMs int64 `json:"event_start_ms"`
 }
 
 // knownDecisions is what a board knows about the decisions on one setting.
@@ -91,32 +91,32 @@ func (known knownDecisions) knowsMoreThan(other knownDecisions) bool {
 	return known.timeInEffect().after(other.timeInEffect())
 }
 
-// decisionsBySetting has what a board knows about each protecting setting, by setting.name.
-// Apart from decisions that are set aside, it holds only times. So comments also call this map "the times".
-type decisionsBySetting map[string]knownDecisions
+// timesBySetting is the content of a times row. For each protecting setting, it has the time of the decision in effect,
+// and any decision that is set aside. The key is setting.name.
+type timesBySetting map[string]knownDecisions
 
 // addVersion updates the times of the settings that differ between a version and the version before it.
-func (decided decisionsBySetting) addVersion(previous, version *board.SettingsRecord) {
+func (times timesBySetting) addVersion(previous, version *board.SettingsRecord) {
 	// Plans are sorted by time, and leave the list when they run. So a plan has made this version if the list has
 	// become shorter, and the previous version's earliest plan was due by version.AtMs.
 	byPlan := len(previous.Plan) > len(version.Plan) && previous.Plan[0].AtMs <= version.AtMs
 	for _, s := range protectingSettings {
-		switch last := decided[s.name()]; {
+		switch last := times[s.name()]; {
 		case s.sameValueAndPlans(&previous.Settings, &version.Settings): // the version leaves this setting alone
 		case byPlan:
 			// A plan adds only a step, because a restored board runs its overdue plans late. With the time of this
 			// version, an old plan would look newer than what a person has decided meanwhile.
-			decided[s.name()] = knownDecisions{decisionTime: last.timeInEffect().nextStep(), SetAside: last.SetAside}
+			times[s.name()] = knownDecisions{decisionTime: last.timeInEffect().nextStep(), SetAside: last.SetAside}
 		case version.AtMs <= last.newestTime().AtMs: // a later decision must rank later, even if the clock was behind
-			decided[s.name()] = knownDecisions{decisionTime: last.newestTime().nextStep()}
+			times[s.name()] = knownDecisions{decisionTime: last.newestTime().nextStep()}
 		default:
-			decided[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: version.AtMs}}
+			times[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: version.AtMs}}
 		}
 	}
 }
 
-// readDecisions returns what a board knows about each protecting setting, from its history and its times rows.
-func readDecisions(ctx context.Context, st store.Store) (decisionsBySetting, error) {
+// readTimes returns the times of a board's decisions, from its history and its times rows.
+func readTimes(ctx context.Context, st store.Store) (timesBySetting, error) {
 	history, err := store.ReadSettings(ctx, st, 1)
 	if err != nil {
 		return nil, err
@@ -125,23 +125,23 @@ func readDecisions(ctx context.Context, st store.Store) (decisionsBySetting, err
 	if err != nil {
 		return nil, err
 	}
-	decided := decisionsBySetting{}
+	times := timesBySetting{}
 	var before board.SettingsRecord
 	for _, version := range history {
 		if fromRow := stored[timesRowKey(&version).Key]; fromRow != nil {
-			decided = fromRow // a restore has stored the times of all settings as of this version
+			times = fromRow // a restore has stored the times of all settings as of this version
 		} else {
-			decided.addVersion(&before, &version)
+			times.addVersion(&before, &version)
 		}
 		before = version
 	}
-	return decided, nil
+	return times, nil
 }
 
-// estimateDecisions is the fallback for readDecisions if a board's history is damaged. Each setting with plans or with
-// a non-zero value counts as decided at the time of the newest version that recordRestore did not write.
-// If keepSettings wrote that version, the estimate is too late: it is the time of that restore.
-func estimateDecisions(ctx context.Context, st store.Store, newest board.SettingsRecord) decisionsBySetting {
+// estimateTimes is the fallback for readTimes if a board's history is damaged. Each setting with plans or with
+// a non-zero value gets the time of the board's last change of any setting. So the estimate may be too late.
+// It skips the versions that recordRestore has written, because they change nothing.
+func estimateTimes(ctx context.Context, st store.Store, newest board.SettingsRecord) timesBySetting {
 	dated := newest // the version that gives the time
 	for version := newest.Version - 1; version > 0 && whyBeginsWith(dated, restoredWord); version-- {
 		// An unreadable version normally leaves dated zero, which ends the loop. The estimate is then time 0.
@@ -149,10 +149,10 @@ func estimateDecisions(ctx context.Context, st store.Store, newest board.Setting
 		dated, _ = settingsAt(ctx, st, version)
 	}
 	newest.AtMs = dated.AtMs
-	decided := decisionsBySetting{}
+	times := timesBySetting{}
 	// Comparing with empty settings makes each setting with plans or a non-zero value look newly decided.
-	decided.addVersion(&board.SettingsRecord{}, &newest)
-	return decided
+	times.addVersion(&board.SettingsRecord{}, &newest)
+	return times
 }
 
 const timesPrefix = store.RestorePrefix + "decided/"
@@ -166,8 +166,8 @@ func timesRowKey(version *board.SettingsRecord) store.ClaimKey {
 }
 
 // readTimesRows returns the times that earlier restores have stored, by the key of their row.
-func readTimesRows(ctx context.Context, st store.Store) (map[string]decisionsBySetting, error) {
-	stored := map[string]decisionsBySetting{}
+func readTimesRows(ctx context.Context, st store.Store) (map[string]timesBySetting, error) {
+	stored := map[string]timesBySetting{}
 	for row, err := range st.Rows(ctx, store.Claims(0), timesPrefix) {
 		if err != nil {
 			return nil, err
@@ -175,23 +175,23 @@ func readTimesRows(ctx context.Context, st store.Store) (map[string]decisionsByS
 		if !strings.HasPrefix(row.Key, timesPrefix) {
 			break // Rows only starts at the prefix, and goes on to later keys
 		}
-		var decided decisionsBySetting
-		if err := json.Unmarshal(row.Value, &decided); err != nil {
+		var times timesBySetting
+		if err := json.Unmarshal(row.Value, &times); err != nil {
 			continue // without its row, the restore's version counts as a person's decision
 		}
-		stored[row.Key] = decided
+		stored[row.Key] = times
 	}
 	return stored, nil
 }
 
 // fitIntoRow drops the decisions that are set aside if the times row would be too large. It adds a note if so.
-func (decided decisionsBySetting) fitIntoRow(report *Report) {
-	value, _ := json.Marshal(decided) // writeTimesRow returns the error
+func (times timesBySetting) fitIntoRow(report *Report) {
+	value, _ := json.Marshal(times) // writeTimesRow returns the error
 	if len(value) <= store.CommitRowBytesMax {
 		return
 	}
-	for name, known := range decided {
-		decided[name] = knownDecisions{decisionTime: known.timeInEffect()}
+	for name, known := range times {
+		times[name] = knownDecisions{decisionTime: known.timeInEffect()}
 	}
 	report.addNotef("The newer settings that this restore did not apply in full are too large to remember. " +
 		"If you restore another backup, check its pause and its protected areas.")
@@ -199,9 +199,9 @@ func (decided decisionsBySetting) fitIntoRow(report *Report) {
 
 // writeTimesRow stores the times for a version of the settings. It overwrites an existing row.
 func writeTimesRow(
-	ctx context.Context, st store.Store, version *board.SettingsRecord, decided decisionsBySetting,
+	ctx context.Context, st store.Store, version *board.SettingsRecord, times timesBySetting,
 ) error {
-	value, err := json.Marshal(decided)
+	value, err := json.Marshal(times)
 	if err != nil {
 		return err
 	}

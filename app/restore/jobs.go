@@ -76,8 +76,8 @@ func (k *keeper) writeMissingJobs(ctx context.Context, jobs []store.JobRow) erro
 		known[job.Number] = true
 	}
 	for _, job := range jobs {
-		parsed := job.Selection()       // converts the row to a store.Job
-		isUndo := job.UndoesNumber != 0 // the same test as job.Undoes != "": both fields name the undone job
+		selection := job.Selection()    // says which tiles or placements the job changes
+		isUndo := job.UndoesNumber != 0 // the Number of the job that this job undoes
 		switch {
 		case known[job.Number]:
 			continue
@@ -88,10 +88,10 @@ func (k *keeper) writeMissingJobs(ctx context.Context, jobs []store.JobRow) erro
 			continue
 		case job.EndsEvent != 0:
 			continue // keepHiddenEvents ends the event again if the event must be hidden
-		case parsed.Paints(): // a clear or a stamp
+		case selection.Paints(): // a clear or a stamp
 			k.droppedJobs[job.Number] = true
 			continue
-		case revertsEndOfEvent(&parsed, existing):
+		case revertsEndOfEvent(&selection, existing):
 			k.report.addLossf("The rollback %s is left out, because it would revert the end of an event.", job.ID)
 			continue
 		default:

@@ -34,12 +34,12 @@ type keeper struct {
 	report *Report
 	log    *slog.Logger
 
-	backupKey       *app.KeyHash             // the hash of the backup's own session key; may be nil
-	backupDecisions decisionsBySetting       // only about settings: when each of the backup's settings was last changed
-	corrections     []corrections.Correction // the kept corrections of finished events (see events.go)
-	droppedJobs     map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
-	reopened        bool                     // the target is open, although a newer board is closed
-	endedEvent      bool                     // the restore has ended the target's current event
+	backupKey   *app.KeyHash             // the hash of the backup's own session key; may be nil
+	backupTimes timesBySetting           // when each of the backup's settings was last changed
+	corrections []corrections.Correction // the kept corrections of finished events (see events.go)
+	droppedJobs map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
+	reopened    bool                     // the target is open, although a newer board is closed
+	endedEvent  bool                     // the restore has ended the target's current event
 }
 
 // keepProtections copies the protections of the newer boards to the target. Then it runs the target without a server,
@@ -144,8 +144,8 @@ func (k *keeper) keepPeople(ctx context.Context, from newerBoard) error {
 	r.Counts[RolesAndLinks] += carried.RolesAndLinks
 	r.Counts[RoomCode] += carried.RoomCodes
 	r.Counts[ClosedNetworks] += carried.ClosedNetworks
-	r.Reports += carried.Reports // the staff's decisions about what players have reported
-	r.Names += carried.Names     // besides new names, this counts invites and uses of links
+	r.ReportDecisions += carried.Reports
+	r.NamesAndInvites += carried.Names
 	if from.isReplaced {
 		targetKnowsMore := carried.SourceIsBehind
 		r.ReplacedWasUpToDate = !targetKnowsMore

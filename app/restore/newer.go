@@ -94,14 +94,14 @@ func (n *newerBoards) addReplacedDir(ctx context.Context, dir backup.DataDir, re
 }
 
 // addReplacedStore opens the board that Request.Replaced finds. It does nothing in an exact restore.
-// The argument restored is the unpacked backup, and m its manifest.
+// unpacked is the backup, and m is its manifest.
 func (n *newerBoards) addReplacedStore(
-	ctx context.Context, req *Request, restored store.Store, m backup.Manifest,
+	ctx context.Context, req *Request, unpacked store.Store, m backup.Manifest,
 ) error {
 	if req.Replaced == nil || req.Exact {
 		return nil
 	}
-	meta, err := restored.Meta(ctx)
+	meta, err := unpacked.Meta(ctx)
 	if err != nil {
 		return err
 	}

@@ -32,9 +32,9 @@ const (
 	ProtectedAreas // rectangles in which players cannot place tiles
 	GroupsOff
 	RankingsOff
-	Curtain // projectors hide the board
-	ProjectorNamesOff
-	Plans // the plans that change any of the settings above
+	Curtain           // projectors, the big screens at a venue, do not show the board
+	ProjectorNamesOff // projectors do not show the players' names
+	Plans             // the plans that change any of the settings above
 )
 
 // protectionNames has the names for operators. docs/what-survives.md lists the same names.

@@ -13,11 +13,11 @@ type Report struct {
 	Counts [len(protectionNames)]int
 	// Lifted has the protecting settings that are on in the backup, and that somebody has turned off since.
 	Lifted []Protection
-	// Names counts the kept changes to people that are not protections: new names, invites and uses of links.
-	Names int
-	// Reports counts the staff's kept decisions about the reports that players send to moderators
+	// NamesAndInvites counts the kept names and invites, and the uses of sign-in links. These are not protections.
+	NamesAndInvites int
+	// ReportDecisions counts the staff's kept decisions about the reports that players send to moderators
 	// (package people/reports).
-	Reports int
+	ReportDecisions int
 	// ReplacedWasUpToDate is set if the replaced board knew all that the backup and the newest copy know about people.
 	// Otherwise the replaced board is outdated, unrelated, unreadable or absent, so later decisions may be lost.
 	ReplacedWasUpToDate bool
@@ -44,11 +44,11 @@ func (r *Report) Kept() (lines []string) {
 	for _, p := range r.Lifted {
 		lines = append(lines, fmt.Sprintf("lifted: %v", p))
 	}
-	if r.Reports > 0 {
-		lines = append(lines, fmt.Sprintf("decisions about reports: %d", r.Reports))
+	if r.ReportDecisions > 0 {
+		lines = append(lines, fmt.Sprintf("decisions about reports: %d", r.ReportDecisions))
 	}
-	if r.Names > 0 {
-		lines = append(lines, fmt.Sprintf("new names and invites: %d", r.Names))
+	if r.NamesAndInvites > 0 {
+		lines = append(lines, fmt.Sprintf("new names and invites: %d", r.NamesAndInvites))
 	}
 	return lines
 }

@@ -54,8 +54,8 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-// A restore and a reset each add a version to the history of the settings. Every version gives its reason in the field
-// Why. These words begin that reason.
+// A restore or a reset records itself as a new version in the history of the settings. Every version gives its reason
+// in the field Why, and these words begin that reason. If settings are kept, a second version follows (see keptWhy).
 const (
 	restoredWord = "restored"
 	resetWord    = "reset"
@@ -102,10 +102,11 @@ type Result struct {
 //   - The restore reads a replaced board without the mark. That board may have protections that the bucket lacks.
 //     keepProtectionsIn clears the mark.
 func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {
-	_, err = Finish(ctx, req.Dir, req.Log) // an earlier restore or reset may have been interrupted
+	earlier, err := Finish(ctx, req.Dir, req.Log) // an earlier restore or reset may have been interrupted
 	if err != nil {
 		return r, err
 	}
+	r.Lost = earlier.Lost // if the earlier reset has lost a protection, this restore cannot keep it
 	// Stage provides a directory for the target. Once that directory is filled, Stage makes the target ready for
 	// Finish. The current board stays untouched.
 	err = req.Dir.Stage(ctx, req.Log, func(dir string) error { return req.fillDataDir(ctx, dir, &r) })
@@ -165,10 +166,8 @@ func IntoStore(ctx context.Context, req Request, to backup.Target, progress back
 		// A load resumes only an earlier load with the same Variant.
 		load.Variant = "exact"
 	}
-	// load.Run calls Complete once the backup is in the store. The protections cannot go into tempDir before the load.
-	// A resumed load builds on what is already stored, so every attempt needs the same row keys and journal lengths.
-	// recordRestore may write to tempDir, because it adds the same number of versions in every attempt.
-	// What keepProtections adds can vary.
+	// An interrupted load can resume only if tempDir has the same row keys in every attempt. keepProtections may add
+	// different rows each time, so it must not write to tempDir. It writes to the store instead, after the load.
 	load.Complete = func(loaded store.Store) error {
 		if err := keepProtections(ctx, loaded, newer.boards, &r.Report, req.Log); err != nil {
 			return err
@@ -197,6 +196,7 @@ func (req *Request) unpackAndRecord(ctx context.Context, dir string, r *Result) 
 }
 
 // recordRestore adds a version of the settings that changes no value, and says who has restored the board and why.
+// It must add the same number of versions in every attempt, so that IntoStore can resume an interrupted load.
 func (req *Request) recordRestore(ctx context.Context, st *pebble.Store) error {
 	r, err := newestSettings(ctx, st)
 	if err != nil || r.Version == 0 {
@@ -234,9 +234,11 @@ func LastRestoredAtMs(history []board.SettingsRecord) int64 {
 	return 0
 }
 
-// Reset prepares an empty board with a new epoch and these settings. The caller holds the directory's lock, and may
-// still be serving the current board. After closing the current board, the caller calls Finish.
-func Reset(ctx context.Context, dir backup.DataDir, settings board.Settings, by, why string, log *slog.Logger) error {
+// PrepareReset prepares an empty board with a new epoch and these settings. The caller holds the directory's lock, and
+// may still be serving the current board. After closing the current board, the caller calls Finish.
+func PrepareReset(
+	ctx context.Context, dir backup.DataDir, settings board.Settings, by, why string, log *slog.Logger,
+) error {
 	now := time.Now().UnixMilli()
 	meta := store.Meta{Format: store.FormatVersion, Epoch: rand.Uint64(), Shards: board.UserShards, CreatedAtMs: now}
 	first := board.SettingsRecord{Settings: settings, By: by, Why: formatWhy(resetWord, why), AtMs: now}

@@ -270,10 +270,25 @@ func TestAnOutdatedBoardDoesNotOverrideTheNewestCopy(t *testing.T) {
 	}
 }
 
+// The restore first completes the reset, so the damaged board is no longer the one that it replaces.
+func TestRestoreReportsTheLossesOfAnInterruptedReset(t *testing.T) {
+	for isDamaged, want := range map[bool]int{false: 0, true: 1} {
+		dir := newDataDir(t, banning(t, "eve"))
+		must(t, PrepareReset(t.Context(), dir, board.DefaultSettings(), "op", "", quiet))
+		if isDamaged {
+			testfile.Write(t, filepath.Join(dir.Board(), "FORMAT"), "no format")
+		}
+		_, result := restored(t, Request{Dir: dir, From: archiveOf(t, nothing)})
+		if len(result.Lost) != want {
+			t.Errorf("damaged %t: got the losses %q, want %d", isDamaged, result.Lost, want)
+		}
+	}
+}
+
 // The node is killed after it has completed the new board, but before that is in place.
 func TestInterruptedReset(t *testing.T) {
 	dir := newDataDir(t, banning(t, "eve"))
-	must(t, Reset(t.Context(), dir, board.DefaultSettings(), "op", "again", quiet))
+	must(t, PrepareReset(t.Context(), dir, board.DefaultSettings(), "op", "again", quiet))
 	must(t, backup.WithBoard(dir.Board(), quiet, func(st *pebble.Store) error { // the node keeps running until it has drained
 		writeRow(t, st, "late", store.UserRow{Turn: 3, Ban: banned(6)})
 		return nil

@@ -32,7 +32,7 @@ func (s *setting) name() string { return s.fields[0] }
 type choice struct {
 	// An exception reads these fields.
 	before     board.Settings // the target's settings so far: the backup's, plus what is already kept
-	otherEvent bool           // the newest decision comes from a different event than the backup
+	otherEvent bool           // the newest decision was last in effect in a different event than the backup's
 	nowMs      int64
 	// onlyStepsDiffer is set if the times of the newest decision and of the target's decision differ only in
 	// decisionTime.Steps. Normally, this means that a plan has run, and that no person has changed the setting.
@@ -192,7 +192,7 @@ func mergeAreasOfOtherEvent(c *choice) {
 		return
 	}
 	c.setsAside = true // a later restore of the decision's own event can apply the decision in full
-	changesAreas := func(change board.PlannedChange) bool { return change.Patch.Protected != nil }
+	changesAreas := func(plan board.PlannedChange) bool { return plan.Patch.Protected != nil }
 	if len(c.chosen.Protected) == 0 && !slices.ContainsFunc(c.chosen.Plan, changesAreas) {
 		c.chosen = c.before // the decision adds nothing, so the backup's plans stay too
 		return

@@ -22,13 +22,13 @@ const keptWhy = "kept the newer protections"
 type boardSettings struct {
 	board.SettingsRecord // has version 0 if the board has no settings
 
-	decided      decisionsBySetting
+	times        timesBySetting
 	eventStartMs int64 // when the current event began; this time identifies the event on every board
 }
 
 // timeInEffect returns the time of the decision that a setting follows on this board.
 func (b *boardSettings) timeInEffect(s *setting) decisionTime {
-	return b.decided[s.name()].timeInEffect()
+	return b.times[s.name()].timeInEffect()
 }
 
 // isBehind reports whether a setting on this board follows an earlier decision than d.
@@ -43,10 +43,10 @@ func readBoardSettings(ctx context.Context, st store.Store, reportDamage func(er
 	if err != nil {
 		return b, err
 	}
-	b.decided, err = readDecisions(ctx, st)
+	b.times, err = readTimes(ctx, st)
 	if err != nil {
 		reportDamage(err)
-		b.decided = estimateDecisions(ctx, st, b.SettingsRecord)
+		b.times = estimateTimes(ctx, st, b.SettingsRecord)
 	}
 	if events, _ := readEvents(ctx, st); len(events) > 0 { // keepJobs reports damaged jobs
 		b.eventStartMs = events[len(events)-1].startMs
@@ -80,17 +80,19 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 	}
 	// keepSettings runs a second time if the restore ends an event. The second call starts from the same times as the
 	// first, because the restore's own changes to the settings must not count as decisions.
-	if k.backupDecisions == nil {
-		k.backupDecisions = current.decided
+	if k.backupTimes == nil {
+		k.backupTimes = current.times
 	}
-	next := current // becomes the target's next version of the settings
+	// next becomes the target's next version of the settings. It inherits the author and the time (By and AtMs) of the
+	// current version, which this restore or reset has written.
+	next := current
 	next.Version++
 	next.Why = keptWhy
-	next.decided = maps.Clone(k.backupDecisions)
+	next.times = maps.Clone(k.backupTimes)
 	related, unrelated := k.readNewerSettings(ctx)
 	isChanged := false
 	for _, s := range protectingSettings {
-		if newest := s.boardWithNewestDecision(next.decided[s.name()], related); newest != nil {
+		if newest := s.boardWithNewestDecision(next.times[s.name()], related); newest != nil {
 			k.applyNewest(&s, &next, newest)
 		}
 		for _, other := range unrelated {
@@ -98,14 +100,14 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 		}
 		isChanged = isChanged || !s.sameValueAndPlans(&current.Settings, &next.Settings)
 	}
-	next.decided.fitIntoRow(k.report)
+	next.times.fitIntoRow(k.report)
 	if !isChanged {
 		// The times may be newer all the same, as when a host has turned a setting on and off again since the backup.
 		// Without those times, a later restore of a backup from in between would leave the setting on.
-		return writeTimesRow(ctx, k.target, &current.SettingsRecord, next.decided)
+		return writeTimesRow(ctx, k.target, &current.SettingsRecord, next.times)
 	}
 	// The row comes first, so that an interruption leaves no version without its times.
-	if err := writeTimesRow(ctx, k.target, &next.SettingsRecord, next.decided); err != nil {
+	if err := writeTimesRow(ctx, k.target, &next.SettingsRecord, next.times); err != nil {
 		return err
 	}
 	return commitSettings(ctx, k.target, next.SettingsRecord)
@@ -116,9 +118,9 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 func (s *setting) boardWithNewestDecision(ofTarget knownDecisions, boards []boardSettings) (newest *boardSettings) {
 	best := ofTarget
 	for i := range boards {
-		if decided := boards[i].decided[s.name()]; decided.knowsMoreThan(best) {
+		if known := boards[i].times[s.name()]; known.knowsMoreThan(best) {
 			newest = &boards[i]
-			best = decided
+			best = known
 		}
 	}
 	return newest
@@ -138,19 +140,19 @@ func (s *setting) decisionOn(b *boardSettings) *decision {
 //   - possibly a later decision, which an earlier restore has set aside.
 func (k *keeper) applyNewest(s *setting, target, newer *boardSettings) {
 	inEffect := s.decisionOn(newer)
-	setAside := newer.decided[s.name()].SetAside
+	setAside := newer.times[s.name()].SetAside
 	newest := cmp.Or(setAside, inEffect)
 	k.applyDecision(s, target, newest)
 	if setAside != nil && target.isBehind(s, inEffect) {
-		// If the target had taken setAside in full, it would now have setAside's time, which is later than inEffect's.
-		// The target is still behind inEffect, so try that decision instead.
+		// This restore has not applied setAside in full either.
+		// Fall back to inEffect, which is still newer than the target's decision.
 		k.applyDecision(s, target, inEffect)
 	}
 	// The target is still behind if the exception has set choice.setsAside, or if the result could not be stored.
 	// In both cases, save the decision for the next restore.
 	// After a final refusal the target is not behind, because it has taken the decision's time.
 	if target.isBehind(s, newest) {
-		target.decided[s.name()] = knownDecisions{decisionTime: target.timeInEffect(s), SetAside: newest}
+		target.times[s.name()] = knownDecisions{decisionTime: target.timeInEffect(s), SetAside: newest}
 	}
 }
 
@@ -182,10 +184,10 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 	target.SettingsRecord = result
 	switch {
 	case !c.setsAside: // the decision is dealt with: it was applied, or the refusal is final
-		target.decided[s.name()] = knownDecisions{decisionTime: d.Time}
+		target.times[s.name()] = knownDecisions{decisionTime: d.Time}
 	case s.sameValueAndPlans(&c.before, &c.chosen): // nothing was applied, so the old time stays
 	default: // a part was applied; one more step ranks the result after the old value
-		target.decided[s.name()] = knownDecisions{decisionTime: timeBefore.nextStep()}
+		target.times[s.name()] = knownDecisions{decisionTime: timeBefore.nextStep()}
 	}
 
 	k.report.addSetting(s, &c.before, &c.chosen)
@@ -223,9 +225,8 @@ func (k *keeper) applyAccessOfUnrelated(s *setting, target, other *boardSettings
 	}
 	k.report.addSetting(s, &target.Settings, &other.Settings)
 	s.copyValue(&target.Settings, &other.Settings)
-	// The restriction counts as a new decision, made at the time of this restore.
-	// target.AtMs is that time: it comes from the previous version of the settings, which recordRestore wrote.
-	target.decided[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: target.AtMs}}
+	// The restriction counts as a new decision, made at the time of this restore, which is target.AtMs.
+	target.times[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: target.AtMs}}
 }
 
 func checkStorable(r board.SettingsRecord) error {

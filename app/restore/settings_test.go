@@ -308,7 +308,7 @@ func TestAreasOfALaterEventSurviveTwoRestores(t *testing.T) {
 
 func TestALargeDecisionDoesNotFailTheRestore(t *testing.T) {
 	large := &decision{Settings: board.Settings{Protected: make([]board.Rect, store.CommitRowBytesMax/10)}}
-	times := decisionsBySetting{"protected": {decisionTime{AtMs: 7}, large}}
+	times := timesBySetting{"protected": {decisionTime{AtMs: 7}, large}}
 	var report Report
 	times.fitIntoRow(&report)
 	must(t, writeTimesRow(t.Context(), boardWith(t), &board.SettingsRecord{}, times))

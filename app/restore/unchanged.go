@@ -75,8 +75,8 @@ func (m *UnchangedMark) IsSet(ctx context.Context) (bool, error) {
 	return string(value) == markSet, nil
 }
 
-// ClearBefore must be called before each commit. It clears the mark, unless the commit only follows from earlier
-// commits or is upkeep, such as clearing an outbox (see Commit.ChangesBoard).
+// ClearBefore must be called before each commit. It clears the mark if the commit stores a person's change.
+// The mark stays for what a node writes by itself, such as a checkpoint (see Commit.ChangesBoard).
 // After an error, the caller must not send the commit.
 func (m *UnchangedMark) ClearBefore(ctx context.Context, c *store.Commit) error {
 	if m.isCleared.Load() || !c.ChangesBoard() {

@@ -49,7 +49,7 @@ func (n *Node) Reset(ctx context.Context, by, why string) error {
 			board.ErrRefused, n.store.Capabilities().Name)
 	}
 	dir := backup.DataDir{Dir: n.config.DataDir}
-	if err := restore.Reset(ctx, dir, n.system.Reader.Settings().Settings, by, why, n.log); err != nil {
+	if err := restore.PrepareReset(ctx, dir, n.system.Reader.Settings().Settings, by, why, n.log); err != nil {
 		return asRefusal(err)
 	}
 	n.log.Info("the board was reset: the node restarts", "by", by, "why", why)

@@ -57,7 +57,7 @@ func TestOldKeyspaceFailsWhileItIsRead(t *testing.T) {
 	for failure, advice := range map[error]string{nil: "Drop", store.ErrCorrupt: "Keep", gocql.ErrNoConnections: ""} {
 		ctx, abort := context.WithCancelCause(t.Context())
 		dir := backup.DataDir{Dir: t.TempDir()}
-		must(restore.Reset(ctx, dir, board.DefaultSettings(), "op", "", log))
+		must(restore.PrepareReset(ctx, dir, board.DefaultSettings(), "op", "", log))
 		_, err := restore.Finish(ctx, dir, log)
 		must(err)
 		st, err := backup.OpenBoard(dir.Board(), log)
