@@ -126,7 +126,7 @@ func readTimes(ctx context.Context, st store.Store) (timesBySetting, error) {
 		return nil, err
 	}
 	times := timesBySetting{}
-	var before board.SettingsRecord
+	var before board.SettingsRecord // empty at first, so the plans and non-zero values of version 1 count as decisions
 	for _, version := range history {
 		if fromRow := stored[timesRowKey(&version).Key]; fromRow != nil {
 			times = fromRow // a restore has stored the times of all settings as of this version

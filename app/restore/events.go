@@ -58,7 +58,8 @@ func readEvents(ctx context.Context, st store.Store) ([]event, error) {
 }
 
 // keepHiddenEvents hides each event of the target that a host has hidden and has not made public again.
-// keepPeople has copied the newer corrections already, but a correction has no effect if the target lacks its end job.
+// keepPeople has copied the newer corrections already. But a correction has no effect if it names an end job that
+// the target lacks.
 //
 // The report counts each event that was hidden again or has a kept correction. An event that could not be hidden is
 // reported as a loss instead.

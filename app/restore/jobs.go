@@ -36,9 +36,9 @@ func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, fail
 	return jobs, failure
 }
 
-// keepJobs copies the jobs that may concern the target.
-// It leaves out the jobs of bulk actions, which treat many users at once, such as removals. keepPeople copies those
-// actions, and finishModeration starts their jobs again.
+// keepJobs copies the rollbacks and undos that concern the target. writeMissingJobs filters out other kinds of jobs.
+// keepJobs itself leaves out the jobs of bulk actions, which treat many users at once, such as removals.
+// keepPeople copies those actions, and finishModeration starts their jobs again.
 func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 	jobs, err := readJobRows(ctx, from)
 	if err != nil {
@@ -48,7 +48,7 @@ func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 	jobs = slices.DeleteFunc(jobs, func(job store.JobRow) bool {
 		// A job from a different board counts only if it selects users or undoes a job.
 		// A user is the same person on every board, but an area has different tiles.
-		suitsAnyBoard := job.Users != "" || job.Undoes != ""
+		suitsAnyBoard := job.Users != "" || job.UndoesNumber != 0
 		// The job must also be newer than the target's creation. An older job selects none of the target's placements.
 		isAfterTargetCreation := job.AtMs > k.meta.CreatedAtMs
 		concernsTarget := sameBoard || (suitsAnyBoard && isAfterTargetCreation)
@@ -64,7 +64,8 @@ func (k *keeper) noteDroppedJobs() {
 	}
 }
 
-// writeMissingJobs writes the rollbacks and undos that the target lacks.
+// writeMissingJobs writes the rollbacks and undos that the target lacks, and counts them in the report.
+// It records the clears and stamps in k.droppedJobs, and reports the rollbacks and undos that it must leave out.
 // It writes an undo only if the target has the undone job, so jobs must be oldest first.
 func (k *keeper) writeMissingJobs(ctx context.Context, jobs []store.JobRow) error {
 	existing, err := store.ReadJobs(ctx, k.target)

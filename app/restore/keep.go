@@ -35,7 +35,7 @@ type keeper struct {
 	log    *slog.Logger
 
 	backupKey   *app.KeyHash             // the hash of the backup's own session key; may be nil
-	backupTimes timesBySetting           // when each of the backup's settings was last changed
+	startTimes  timesBySetting           // the times of the target's decisions, from which keepSettings starts
 	corrections []corrections.Correction // the kept corrections of finished events (see events.go)
 	droppedJobs map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
 	reopened    bool                     // the target is open, although a newer board is closed
@@ -77,8 +77,8 @@ func keepProtections(
 		return err
 	}
 	if k.endedEvent {
-		// In order to hide the current event, runOffline had to end that event. The end of an event removes protected
-		// areas and plans, including the kept ones.
+		// In order to hide the current event, runOffline had to end that event.
+		// Ending an event closes the board, and removes the protected areas and some plans, even the kept ones.
 		return k.keepSettingsAgain(ctx)
 	}
 	if k.reopened {
@@ -115,9 +115,9 @@ func (k *keeper) damageReporter(part string, from newerBoard) func(error) {
 	return func(err error) { k.report.addUnreadable(fmt.Sprintf("all %s of %v", part, from), err) }
 }
 
-// keepKeyHash lets the target accept a session key that the operator has installed since the backup. The session key is
-// the secret that signs the users' sessions, and a board stores a hash to recognise it. The key is not a Protection, so
-// the report does not count it.
+// keepKeyHash copies the hash of a session key that the operator has installed since the backup. The session key is
+// the secret that signs the users' sessions. A board stores the key's hash, so that a node notices a wrong key.
+// The key is not a Protection, so the report does not count it.
 func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
 	hash, _ := app.ReadKeyHash(ctx, from) // a damaged board must not block the restore
 	if hash != nil && k.backupKey != nil && hash.ID == k.backupKey.ID {
@@ -126,7 +126,7 @@ func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
 		return nil
 	}
 	// Other packages say "carry" for "keep".
-	// CarryKeyHash never makes the target accept the key of a different board.
+	// CarryKeyHash makes sure that a different board's key never passes as the target's key.
 	return app.CarryKeyHash(ctx, from, k.target)
 }
 
@@ -245,7 +245,8 @@ func (k *keeper) keepGroups(ctx context.Context, services *app.Offline, from new
 	return err
 }
 
-// finishModeration waits until removals and other jobs have changed the tiles.
+// finishModeration starts the jobs of unfinished removals, and waits until all jobs have changed the tiles.
+// It then reopens each player's report that was settled by a job that the target lacks. A failure only adds a note.
 func (k *keeper) finishModeration(ctx context.Context, services *app.Offline) {
 	ctx, cancel := context.WithTimeout(ctx, moderationTimeout)
 	defer cancel()

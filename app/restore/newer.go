@@ -129,8 +129,11 @@ func (n *newerBoards) close() error {
 	return os.RemoveAll(n.copyDir)
 }
 
-// keepProtectionsIn calls keepProtections for the target in dir, and then decides on the target's unchanged mark.
-func (n *newerBoards) keepProtectionsIn(ctx context.Context, dir string, report *Report, log *slog.Logger) (err error) {
+// completeTargetIn calls keepProtections for the target in dir. It clears the target's unchanged mark if there is
+// a replaced board without that mark. It also sets report.ReplacedWasUnchanged.
+func (n *newerBoards) completeTargetIn(
+	ctx context.Context, dir string, report *Report, log *slog.Logger,
+) (err error) {
 	if len(n.boards) == 0 {
 		return nil
 	}
@@ -141,9 +144,10 @@ func (n *newerBoards) keepProtectionsIn(ctx context.Context, dir string, report 
 		return err
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
-	report.ReplacedWasUnchanged = slices.ContainsFunc(n.boards, func(b newerBoard) bool { return b.isUnchanged })
+	replacedIsMarked := slices.ContainsFunc(n.boards, func(b newerBoard) bool { return b.isUnchanged })
+	report.ReplacedWasUnchanged = replacedIsMarked
 	// A replaced board without the unchanged mark may have protections that the bucket lacks.
-	bucketHasProtections := !n.hasReplaced() || report.ReplacedWasUnchanged
+	bucketHasProtections := !n.hasReplaced() || replacedIsMarked
 	targetIsMarked := st.Unchanged() // true if the backup was downloaded from the bucket
 	// A marked target sends nothing, so it may stay marked only if the bucket already has the protections.
 	targetStaysMarked := targetIsMarked && bucketHasProtections

@@ -9,7 +9,8 @@ import (
 
 // Report tells the operator which protections a restore or a reset has kept, and which it may have lost.
 type Report struct {
-	// Counts has the number of kept decisions, indexed by Protection. A setting with a newer value counts as 1.
+	// Counts has the number of kept decisions, indexed by Protection.
+	// A setting counts as 1 if the restore has changed its value, unless it is off now (see Lifted).
 	Counts [len(protectionNames)]int
 	// Lifted has the protecting settings that are on in the backup, and that somebody has turned off since.
 	Lifted []Protection

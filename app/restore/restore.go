@@ -100,13 +100,15 @@ type Result struct {
 // (see pebble.Store.Unchanged). The target loses the mark, and so sends copies at once, in two cases:
 //   - The data directory has sent copies before, so this restore is no rehearsal. DataDir.Stage clears the mark.
 //   - The restore reads a replaced board without the mark. That board may have protections that the bucket lacks.
-//     keepProtectionsIn clears the mark.
+//     completeTargetIn clears the mark.
 func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {
 	earlier, err := Finish(ctx, req.Dir, req.Log) // an earlier restore or reset may have been interrupted
 	if err != nil {
 		return r, err
 	}
-	r.Lost = earlier.Lost // if the earlier reset has lost a protection, this restore cannot keep it
+	// If Finish has just completed a reset, this restore replaces the empty board that the reset has made.
+	// Protections that the reset has lost cannot be copied from that board, so report those losses too.
+	r.Lost = earlier.Lost
 	// Stage provides a directory for the target. Once that directory is filled, Stage makes the target ready for
 	// Finish. The current board stays untouched.
 	err = req.Dir.Stage(ctx, req.Log, func(dir string) error { return req.fillDataDir(ctx, dir, &r) })
@@ -135,7 +137,7 @@ func (req *Request) fillDataDir(ctx context.Context, dir string, r *Result) (err
 		// Exact, which keeps nothing.
 		r.addLossf("The restore has skipped the newest copy: %v.", copyErr)
 	}
-	return newer.keepProtectionsIn(ctx, dir, &r.Report, req.Log)
+	return newer.completeTargetIn(ctx, dir, &r.Report, req.Log)
 }
 
 // IntoStore restores into an empty store such as a Cassandra keyspace. It unpacks the backup in the data directory,
@@ -146,7 +148,7 @@ func IntoStore(ctx context.Context, req Request, to backup.Target, progress back
 		return r, fmt.Errorf("restore: %w", store.ErrExists)
 	}
 	// Make an empty temporary directory on the local disk, to unpack the backup into. Calling release deletes it.
-	tempDir, release, err := req.Dir.ReserveCopy()
+	tempDir, release, err := req.Dir.ReserveTempDir()
 	if err != nil {
 		return r, fmt.Errorf("restore: %w", err)
 	}
@@ -268,7 +270,7 @@ func Finish(ctx context.Context, dir backup.DataDir, log *slog.Logger) (r Result
 		var newer newerBoards
 		newer.addReplacedDir(ctx, dir, &r.Report, log)
 		defer func() { err = errors.Join(err, newer.close()) }()
-		return newer.keepProtectionsIn(ctx, draft, &r.Report, log)
+		return newer.completeTargetIn(ctx, draft, &r.Report, log)
 	})
 	return r, err
 }

@@ -297,7 +297,7 @@ func TestInterruptedReset(t *testing.T) {
 	_, err := dir.Finish(t.Context(), quiet, func(draft string) error {
 		var newer newerBoards
 		newer.addReplacedDir(t.Context(), dir, &Report{}, quiet)
-		return errors.Join(killed, newer.keepProtectionsIn(t.Context(), draft, &Report{}, quiet), newer.close())
+		return errors.Join(killed, newer.completeTargetIn(t.Context(), draft, &Report{}, quiet), newer.close())
 	})
 	if !errors.Is(err, killed) {
 		t.Fatal(err)

@@ -7,7 +7,8 @@ import (
 )
 
 // This file lists the protecting settings: the settings that are protections. As a rule, the target takes a setting's
-// value and plans from the newest decision. But that decision was made for newer tiles than the backup has.
+// value and plans from the newest decision. But that decision may not suit the backup's older tiles.
+// For example, a host may have removed private tiles before making the board public.
 // So four settings have an exception to the rule. The exceptions are at the end of the file.
 
 // setting describes one protecting setting.
@@ -16,7 +17,7 @@ type setting struct {
 	fields     []string // the JSON names of the setting's fields in board.Settings
 
 	// isOn reports whether the value restricts anything.
-	// An address limit counts as on if it overrides the node's flag, even if the flag is stricter.
+	// A number counts as on unless it is 0. So even a very generous limit per address counts as on.
 	isOn      func(*board.Settings) bool
 	sameValue func(a, b *board.Settings) bool
 	copyValue func(to, from *board.Settings)
@@ -113,9 +114,11 @@ func plainSetting(p Protection, name string) setting {
 
 func restrictsSignIn(s *board.Settings) bool { return s.SignIn != "" && s.SignIn != "open" }
 
-// isPaused reports whether placing is stopped temporarily. Frozen means that players cannot place tiles. A board that
-// is frozen but not paused is closed.
+// Two fields store a board's three states. Frozen stops placing, and Paused says that the stop is temporary.
+
+func isOpen(s *board.Settings) bool   { return !s.Frozen }
 func isPaused(s *board.Settings) bool { return s.Frozen && s.Paused }
+func isClosed(s *board.Settings) bool { return s.Frozen && !s.Paused }
 
 func hasOrPlansPause(s *board.Settings) bool {
 	pauses := func(c board.PlannedChange) bool { return c.Patch.Paused != nil && *c.Patch.Paused }

@@ -80,15 +80,15 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 	}
 	// keepSettings runs a second time if the restore ends an event. The second call starts from the same times as the
 	// first, because the restore's own changes to the settings must not count as decisions.
-	if k.backupTimes == nil {
-		k.backupTimes = current.times
+	if k.startTimes == nil {
+		k.startTimes = current.times
 	}
-	// next becomes the target's next version of the settings. It inherits the author and the time (By and AtMs) of the
-	// current version, which this restore or reset has written.
+	// next becomes the target's next version of the settings. It inherits the current version's time (AtMs), which is
+	// the time of this restore or reset.
 	next := current
 	next.Version++
 	next.Why = keptWhy
-	next.times = maps.Clone(k.backupTimes)
+	next.times = maps.Clone(k.startTimes)
 	related, unrelated := k.readNewerSettings(ctx)
 	isChanged := false
 	for _, s := range protectingSettings {
@@ -143,14 +143,12 @@ func (k *keeper) applyNewest(s *setting, target, newer *boardSettings) {
 	setAside := newer.times[s.name()].SetAside
 	newest := cmp.Or(setAside, inEffect)
 	k.applyDecision(s, target, newest)
+	// applyDecision gives the target the decision's time if it applies the decision in full, or if its refusal is final.
+	// Otherwise the target stays behind, and may even be behind the older decision, inEffect. Then try inEffect too.
 	if setAside != nil && target.isBehind(s, inEffect) {
-		// This restore has not applied setAside in full either.
-		// Fall back to inEffect, which is still newer than the target's decision.
 		k.applyDecision(s, target, inEffect)
 	}
-	// The target is still behind if the exception has set choice.setsAside, or if the result could not be stored.
-	// In both cases, save the decision for the next restore.
-	// After a final refusal the target is not behind, because it has taken the decision's time.
+	// If the newest decision still does not apply, set it aside for the next restore.
 	if target.isBehind(s, newest) {
 		target.times[s.name()] = knownDecisions{decisionTime: target.timeInEffect(s), SetAside: newest}
 	}
@@ -169,6 +167,8 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 		otherEvent:      target.eventStartMs != d.EventStartMs,
 		onlyStepsDiffer: d.Time.AtMs == timeBefore.AtMs,
 	}
+	// c.chosen is a scratch copy with the decision's value and plans, which the exception may change.
+	// The result takes only this one setting from c.chosen.
 	s.copyValue(&c.chosen, &d.Settings)
 	c.chosen.Plan = d.Settings.Plan
 	if s.exception != nil {
@@ -196,11 +196,7 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 		k.report.addNotef("%s", c.note)
 	}
 	if s.protection == Pause {
-		newerIsPausedOrClosed := d.Settings.Frozen
-		targetIsOpen := !result.Frozen
-		// A newer board's pause is always kept (chooseSchedule, rule 1).
-		// So if the target is open, a frozen newer board is closed, not paused.
-		k.reopened = newerIsPausedOrClosed && targetIsOpen
+		k.reopened = isClosed(&d.Settings) && isOpen(&result.Settings)
 	}
 }
 
@@ -227,6 +223,7 @@ func (k *keeper) applyAccessOfUnrelated(s *setting, target, other *boardSettings
 	s.copyValue(&target.Settings, &other.Settings)
 	// The restriction counts as a new decision, made at the time of this restore, which is target.AtMs.
 	target.times[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: target.AtMs}}
+	k.startTimes[s.name()] = target.times[s.name()] // a second call of keepSettings must not forget this decision
 }
 
 func checkStorable(r board.SettingsRecord) error {

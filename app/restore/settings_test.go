@@ -363,6 +363,17 @@ func TestAnUnrelatedBoardGivesOnlyItsAccess(t *testing.T) {
 	}
 }
 
+// The first restore ends a hidden event, so it keeps the settings twice. Its note suggests repeating the restore.
+func TestARepeatedRestoreKeepsTheAccessOfAnUnrelatedBoard(t *testing.T) {
+	first := boardWith(t, func(r *board.SettingsRecord) { r.Why = restoredWord })
+	k := keeper{target: first, meta: store.Meta{CreatedAtMs: -1}, report: &Report{}}
+	k.newer = []newerBoard{{Store: boardWith(t, turnOn[Private], turnOn[SignInMode])}}
+	must(t, k.keepSettings(t.Context()))
+	must(t, k.keepSettingsAgain(t.Context()))
+	got, _ := keptSettings(t, boardWith(t), first)
+	wantSettings(t, "after the second restore", got, turnOn[Private], turnOn[SignInMode])
+}
+
 func TestTooManyPlansAreReported(t *testing.T) {
 	full := slices.Repeat([]edit{plan(`"cooldown_ms":7`)}, board.PlanMax)
 	got, report := keptSettings(t, boardWith(t, full...), boardWith(t, turnOn[Captcha], plan(`"curtain":true`)))

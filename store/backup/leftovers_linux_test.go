@@ -52,7 +52,7 @@ func TestRestoreBesideLeftovers(t *testing.T) {
 func TestCopyBesideLeftovers(t *testing.T) {
 	dataDir := DataDir{t.TempDir()}
 	for range 2 {
-		dir, release, err := dataDir.ReserveCopy()
+		dir, release, err := dataDir.ReserveTempDir()
 		if err != nil || len(fileNames(dir)) > 0 {
 			t.Fatalf("got %v, %v, want an empty directory", fileNames(dir), err)
 		}

@@ -24,8 +24,8 @@ const copyMemTableBytes = 16 << 20
 // copyCacheBytes is the block cache of a temporary store, which is hardly read.
 const copyCacheBytes = 8 << 20
 
-// ReserveCopy returns an empty directory for a temporary store, and removes what a crash has left there. release removes the directory.
-func (d DataDir) ReserveCopy() (dir string, release func() error, err error) {
+// ReserveTempDir returns an empty directory for a temporary store, and removes what a crash has left there. release removes the directory.
+func (d DataDir) ReserveTempDir() (dir string, release func() error, err error) {
 	parent := d.Board() + ".copy"
 	if err := safefile.MkdirAll(parent, 0o700); err != nil {
 		return "", nil, err
@@ -58,7 +58,7 @@ func (s Source) Files(ctx context.Context, meta store.Meta) (_ []store.BackupFil
 	if embedded, ok := s.Store.(store.BackupSource); ok {
 		return embedded.FilesForBackup(ctx)
 	}
-	dir, removeDir, err := s.DataDir.ReserveCopy()
+	dir, removeDir, err := s.DataDir.ReserveTempDir()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -59,7 +59,7 @@ func (n *Node) startCopies(ctx context.Context) error {
 		return err
 	}
 	outgoing := backup.DataDir{Dir: filepath.Join(n.config.DataDir, outgoingDir)}
-	if _, release, err := outgoing.ReserveCopy(); err == nil { // removes the copy of a process that was killed
+	if _, release, err := outgoing.ReserveTempDir(); err == nil { // removes the copy of a process that was killed
 		_ = release() // the next copy reports a disk that fails
 	}
 	config := replica.PeriodicConfig{
