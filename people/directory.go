@@ -6,9 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
@@ -231,7 +230,7 @@ func (d *Directory) describeLink(ctx context.Context, id string) board.NameEntry
 // describeLinks calls describeLink for each ID.
 func (d *Directory) describeLinks(ctx context.Context, ids []string) []board.NameEntry {
 	list := make([]board.NameEntry, len(ids))
-	_ = inParallel(len(ids), func(i int) error {
+	_ = worker.InParallel(readsAtOnce, len(ids), func(i int) error {
 		list[i] = d.describeLink(ctx, ids[i])
 		return nil
 	})
@@ -250,14 +249,4 @@ func (d *Directory) hasRows() bool {
 	d.journal.RLock()
 	defer d.journal.RUnlock()
 	return d.registry.HasRows()
-}
-
-// inParallel calls f for 0 to n-1, readsAtOnce at a time. It stops at the first error, and returns it.
-func inParallel(n int, f func(i int) error) error {
-	group, groupCtx := errgroup.WithContext(context.Background())
-	group.SetLimit(readsAtOnce)
-	for i := 0; i < n && groupCtx.Err() == nil; i++ {
-		group.Go(func() error { return f(i) })
-	}
-	return group.Wait()
 }

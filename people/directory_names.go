@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
 )
@@ -37,7 +38,7 @@ func (d *Directory) NamesOf(ctx context.Context, users []board.UserID) (map[boar
 		}
 	}
 	read := make([]board.Name, len(unread))
-	err := inParallel(len(unread), func(i int) (err error) {
+	err := worker.InParallel(readsAtOnce, len(unread), func(i int) (err error) {
 		read[i], err = d.NameOf(ctx, unread[i])
 		return err
 	})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
@@ -60,7 +61,7 @@ func (iv *Invites) reserveNames(ctx context.Context, created *event.Created) err
 		return err
 	}
 	nowMs := time.Now().UnixMilli()
-	err := inParallel(len(created.Entries), func(i int) (err error) {
+	err := worker.InParallel(readsAtOnce, len(created.Entries), func(i int) (err error) {
 		owner := &created.Entries[i].Owner
 		owner.User, err = iv.earlierUser(ctx, owner.Name)
 		return err

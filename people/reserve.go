@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/level"
@@ -36,7 +37,8 @@ type reservation struct {
 // reserve reserves all the names, or returns an error that wraps board.ErrNameTaken.
 // It reads all rows before it writes one, so only a race leaves names reserved in vain.
 func (r *reserver) reserve(ctx context.Context, wanted ...reservation) error {
-	if err := inParallel(len(wanted), func(i int) error { return r.checkRows(ctx, wanted[i]) }); err != nil {
+	err := worker.InParallel(readsAtOnce, len(wanted), func(i int) error { return r.checkRows(ctx, wanted[i]) })
+	if err != nil {
 		return err
 	}
 	for _, w := range wanted {
@@ -44,7 +46,7 @@ func (r *reserver) reserve(ctx context.Context, wanted ...reservation) error {
 			return err
 		}
 	}
-	return inParallel(len(wanted), func(i int) error { return r.insertRows(ctx, wanted[i]) })
+	return worker.InParallel(readsAtOnce, len(wanted), func(i int) error { return r.insertRows(ctx, wanted[i]) })
 }
 
 // raiseLevelFor makes the board keep names in rows, before a name is given out. It fails if the board may not yet.

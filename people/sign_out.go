@@ -5,6 +5,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
 )
@@ -51,7 +52,7 @@ func (l *Links) Revoke(
 // findAll returns the named entries, followed by one for each user.
 func (l *Links) findAll(ctx context.Context, idsOrNames []string, users []board.UserID) ([]*board.NameEntry, error) {
 	entries := make([]*board.NameEntry, len(idsOrNames)+len(users))
-	err := inParallel(len(entries), func(i int) (err error) {
+	err := worker.InParallel(readsAtOnce, len(entries), func(i int) (err error) {
 		if i < len(idsOrNames) {
 			entries[i], err = l.directory.findEntry(ctx, idsOrNames[i])
 		} else {
