@@ -200,10 +200,26 @@ func (d *decoder) chunkState(version uint64) *ChunkState {
 		return nil
 	}
 	d.b = d.b[w.ImageBytes():]
-	for tile := range board.ChunkTiles {
-		if age := d.upTo(version); age != 0 {
-			c.Versions.Set(tile, version-age+1)
+	c.Versions = d.tileVersions(version)
+	return c
+}
+
+// tileVersions reads the age of each tile of a chunk, in a block with this version.
+// A removal decodes the snapshots of hundreds of blocks, so this loop does without the slower decoder.upTo.
+func (d *decoder) tileVersions(version uint64) TileVersions {
+	var versions [board.ChunkTiles]uint64
+	rest := d.b
+	for tile := range versions {
+		age, length := binary.Uvarint(rest)
+		if length <= 0 || age > version {
+			d.fail("bad age of a tile")
+			return TileVersions{}
+		}
+		rest = rest[length:]
+		if age != 0 {
+			versions[tile] = version - age + 1
 		}
 	}
-	return c
+	d.b = rest
+	return tileVersionsOf(&versions)
 }

@@ -3,6 +3,7 @@ package store
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 )
@@ -52,7 +53,9 @@ func DecodeEventRow(b []byte) (EventRow, error) {
 		r.Reached = append(r.Reached, d.commitRef())
 	}
 	previousMs := int64(0)
-	for n := d.upTo(math.MaxUint16); n > 0 && d.err == nil; n-- {
+	count := int(d.upTo(math.MaxUint16))
+	r.Placements = slices.Grow(r.Placements, min(count, len(b))) // a damaged count must not allocate much
+	for n := count; n > 0 && d.err == nil; n-- {
 		p := board.Placement{Kind: board.Kind(d.byte()), Colour: board.Colour(d.byte())}
 		at := d.point()
 		p.Chunk, p.Tile = at.Chunk(), uint16(at.Tile())

@@ -21,6 +21,26 @@ type TileVersions struct {
 	all      packed   // replaces both lists once its width is above 0
 }
 
+// tileVersionsOf gives the same result as calling Set for each version other than 0, but packs the array only once.
+func tileVersionsOf(versions *[board.ChunkTiles]uint64) (v TileVersions) {
+	placed, highest := 0, uint64(0)
+	for _, version := range versions {
+		highest = max(highest, version)
+		if version != 0 {
+			placed++
+		}
+	}
+	if placed > sparseTilesMax {
+		v.pack(highest)
+	}
+	for tile, version := range versions {
+		if version != 0 {
+			v.Set(tile, version)
+		}
+	}
+	return v
+}
+
 // At returns the commit that placed a tile last, 0 for none.
 func (v *TileVersions) At(tile int) uint64 {
 	if v.all.width > 0 {

@@ -40,6 +40,22 @@ func TestTileVersions(t *testing.T) {
 	})
 }
 
+// A chunk lists up to 256 tiles. Its snapshot must decode to the same form, or ChunkState.Equal would see a difference.
+func TestTileVersionsSurviveASnapshot(t *testing.T) {
+	for _, tiles := range []int{1, 256, 257, board.ChunkTiles} {
+		state := store.NewBlockState()
+		state.Chunks[0] = &store.ChunkState{Sequence: uint64(tiles)}
+		for n := range tiles {
+			state.Version++
+			state.Chunks[0].Versions.Set(n*7%board.ChunkTiles, state.Version)
+		}
+		got, err := store.DecodeBlockState(state.AppendTo(nil))
+		if err != nil || !got.Chunks[0].Equal(state.Chunks[0]) {
+			t.Errorf("a chunk with %d tiles has changed (error: %v)", tiles, err)
+		}
+	}
+}
+
 // The largest board has 40,000 chunks, and must fit into memory.
 func TestTileVersionsAreSmall(t *testing.T) {
 	for _, c := range []struct{ tiles, commits, bytesMax int }{
