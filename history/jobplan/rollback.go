@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/internal/journal"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -67,6 +68,7 @@ func (r *Rollback) Plan(
 	rule := history.NewRuleWithin(jobs, rect)
 	var changes []store.Change
 	for _, block := range blocks {
+		worker.Yield()
 		inBlock, err := r.planBlock(ctx, st, block, rect, rule)
 		if err != nil {
 			return nil, fmt.Errorf("history: plan a rollback: %v: %w", store.Block(block), err)

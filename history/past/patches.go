@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -96,6 +97,7 @@ func (b *block) updatePatches(ctx context.Context, affected *affectedCache) erro
 		return err
 	}
 	if len(stale) > 0 {
+		worker.Yield()
 		list, err = b.recompute(ctx, blockRule, list, stale)
 		if err != nil {
 			return fmt.Errorf("%v: %w", store.Block(b.id), err)

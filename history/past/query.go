@@ -3,11 +3,16 @@ package past
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
 )
+
+// indexSavesMax is how many index files one query saves. A removal can make hundreds of them outdated at once, and
+// visitors should not wait for those writes. Later queries and the worker save the rest.
+const indexSavesMax = 4
 
 // query asks for some blocks at one time.
 type query struct {
@@ -80,11 +85,15 @@ func (p *Past) run(
 ) error {
 	// This lock is a channel, because visit may sleep. Waiting for a mutex would stop the clock of testing/synctest.
 	visiting := make(chan struct{}, 1)
+	var indexSaves atomic.Int32
 	return worker.InParallel(q.readers, len(q.blocks), func(i int) error {
 		id := q.blocks[i]
 		var result blockResult
 		err := p.withBlock(ctx, id, q.atMs, q.watermark, func(b *block) (err error) {
 			result, err = read(b)
+			if b.indexOutdated && indexSaves.Add(1) <= indexSavesMax {
+				b.saveIndex(ctx)
+			}
 			return err
 		})
 		if err != nil {
@@ -114,6 +123,5 @@ func (p *Past) withBlock(
 	if err := ctx.Err(); err != nil { // use may read only files, and would then not notice a cancellation
 		return err
 	}
-	defer b.saveIndex(ctx)
 	return use(b)
 }

@@ -60,6 +60,7 @@ func (p *Past) catchUp(ctx context.Context) error {
 		return err
 	}
 	p.affected.forget()
+	p.saveIndexes(ctx)
 
 	// If the board is small enough to be sent whole, all visitors ask for the same heat map. So prepare it.
 	if settings.Whole() {
@@ -72,11 +73,25 @@ func (p *Past) catchUp(ctx context.Context) error {
 	return p.prepareClips(ctx)
 }
 
+// saveIndexes writes all index files that are outdated.
+func (p *Past) saveIndexes(ctx context.Context) {
+	for _, b := range p.allBlocks() {
+		b.mu.Lock()
+		b.saveIndex(ctx)
+		b.mu.Unlock()
+	}
+}
+
+// allBlocks returns the blocks that have been asked for so far.
+func (p *Past) allBlocks() []*block {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Collect(maps.Values(p.blocks))
+}
+
 // prepareClips writes missing clips for up to prepareTimeMax. It holds a block's lock for only one clip at a time.
 func (p *Past) prepareClips(ctx context.Context) error {
-	p.mu.Lock()
-	blocks := slices.Collect(maps.Values(p.blocks))
-	p.mu.Unlock()
+	blocks := p.allBlocks()
 	began := time.Now()
 	for len(blocks) > 0 && time.Since(began) < prepareTimeMax {
 		found, err := blocks[0].writeMissingClip(ctx)

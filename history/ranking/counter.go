@@ -11,6 +11,7 @@ import (
 
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -155,6 +156,7 @@ func (c *counter) round(ctx context.Context) error {
 	}
 	recountBegan := time.Now()
 	for c.tally.hasStaleBlocks() && time.Since(recountBegan) < recountSlice {
+		worker.Yield()
 		if err := c.tally.recountOne(ctx); err != nil {
 			return err
 		}

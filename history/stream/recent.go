@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -100,6 +101,7 @@ func (r *Recent) catchUp(ctx context.Context, sinceMs int64) error {
 		}
 		r.add(row.Placements, sinceMs)
 		r.next++
+		worker.Yield()
 	}
 	return nil
 }
