@@ -174,8 +174,9 @@ func hasFacts(data []byte) bool {
 }
 
 func (m *member) Serve(on bool) {
-	m.net.locked(func() { m.joined, m.serving, m.served = true, on, m.served || on })
+	m.net.locked(func() { m.serving, m.served = on, m.served || on })
 	m.net.announceView()
+	m.net.locked(func() { m.joined = true }) // only now, so that start returns after all nodes have the new view
 }
 
 func (*member) Refused() []RefusedNode { return nil }
