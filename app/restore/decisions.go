@@ -17,17 +17,17 @@ import (
 //
 // The history of the settings has the time of each decision.
 // But a decision that a restore has kept appears there with the time of the restore.
-// So each restore writes the original times to a row in the store, called a times row. Each times row belongs to one
-// version of the settings. The next restore reads all these rows together with the history.
+// So each restore writes the original times to a row in the store, called a decisions row. Each such row belongs to
+// one version of the settings. The next restore reads all these rows together with the history.
 //
 // For example, a host turns the captcha on at 10:00 and off at 12:00. A backup of 11:00 is restored at 14:00.
 // The decision of 12:00 is newer than the backup's decision of 10:00, so the restore turns the captcha off.
-// The target's history dates that change 14:00, and its times row says 12:00.
+// The target's history dates that change 14:00, and its decisions row says 12:00.
 //
 // A restore usually applies the newest decision. Sometimes it refuses all or a part of it (see setting_rules.go):
 //   - If the restore refuses to make the board public, or to let anybody sign in, the refusal is final.
 //   - If the restore refuses a decision about pausing, closing or protected areas, it sets the decision aside.
-//     This means that it saves the decision in the times row, for the next restore to try again.
+//     This means that it saves the decision in the decisions row, for the next restore to try again.
 //   - The restore also sets a decision aside if the resulting settings could not be stored (checkStorable).
 //
 // For example, a host removes all protected areas during event 2. A restore of event 1 sets that decision aside,
@@ -41,7 +41,7 @@ type decisionTime struct {
 	//   - A plan runs. This is the usual case. For example, at 10:00 a host plans a pause for 18:00. The time is
 	//     {10:00, 0} at first, and {10:00, 1} once the pause has begun.
 	//   - A person changes the setting, but a lagging clock dates the change no later than AtMs.
-	//   - A restore applies only a part of a decision.
+	//   - A restore applies only a part of a newer decision. The target's own, older time then gets the step.
 	Steps int `json:"steps,omitempty"`
 }
 
@@ -91,57 +91,57 @@ func (known knownDecisions) knowsMoreThan(other knownDecisions) bool {
 	return known.timeInEffect().after(other.timeInEffect())
 }
 
-// timesBySetting is the content of a times row. For each protecting setting, it has the time of the decision in effect,
-// and any decision that is set aside. The key is setting.name.
-type timesBySetting map[string]knownDecisions
+// decisionsBySetting has what a board knows about each protecting setting, by setting.name.
+// A decisions row stores this map.
+type decisionsBySetting map[string]knownDecisions
 
-// addVersion updates the times of the settings that differ between a version and the version before it.
-func (times timesBySetting) addVersion(previous, version *board.SettingsRecord) {
+// addVersion records a decision for each setting that differs between a version and the version before it.
+func (decisions decisionsBySetting) addVersion(previous, version *board.SettingsRecord) {
 	// Plans are sorted by time, and leave the list when they run. So a plan has made this version if the list has
 	// become shorter, and the previous version's earliest plan was due by version.AtMs.
 	byPlan := len(previous.Plan) > len(version.Plan) && previous.Plan[0].AtMs <= version.AtMs
 	for _, s := range protectingSettings {
-		switch last := times[s.name()]; {
+		switch last := decisions[s.name()]; {
 		case s.sameValueAndPlans(&previous.Settings, &version.Settings): // the version leaves this setting alone
 		case byPlan:
 			// A plan adds only a step, because a restored board runs its overdue plans late. With the time of this
 			// version, an old plan would look newer than what a person has decided meanwhile.
-			times[s.name()] = knownDecisions{decisionTime: last.timeInEffect().nextStep(), SetAside: last.SetAside}
+			decisions[s.name()] = knownDecisions{decisionTime: last.timeInEffect().nextStep(), SetAside: last.SetAside}
 		case version.AtMs <= last.newestTime().AtMs: // a later decision must rank later, even if the clock was behind
-			times[s.name()] = knownDecisions{decisionTime: last.newestTime().nextStep()}
+			decisions[s.name()] = knownDecisions{decisionTime: last.newestTime().nextStep()}
 		default:
-			times[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: version.AtMs}}
+			decisions[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: version.AtMs}}
 		}
 	}
 }
 
-// readTimes returns the times of a board's decisions, from its history and its times rows.
-func readTimes(ctx context.Context, st store.Store) (timesBySetting, error) {
+// readDecisions returns a board's known decisions, from its history and its decisions rows.
+func readDecisions(ctx context.Context, st store.Store) (decisionsBySetting, error) {
 	history, err := store.ReadSettings(ctx, st, 1)
 	if err != nil {
 		return nil, err
 	}
-	stored, err := readTimesRows(ctx, st)
+	stored, err := readDecisionsRows(ctx, st)
 	if err != nil {
 		return nil, err
 	}
-	times := timesBySetting{}
+	decisions := decisionsBySetting{}
 	var before board.SettingsRecord // empty at first, so the plans and non-zero values of version 1 count as decisions
 	for _, version := range history {
-		if fromRow := stored[timesRowKey(&version).Key]; fromRow != nil {
-			times = fromRow // a restore has stored the times of all settings as of this version
+		if fromRow := stored[decisionsRowKey(&version).Key]; fromRow != nil {
+			decisions = fromRow // a restore has stored all known decisions as of this version
 		} else {
-			times.addVersion(&before, &version)
+			decisions.addVersion(&before, &version)
 		}
 		before = version
 	}
-	return times, nil
+	return decisions, nil
 }
 
-// estimateTimes is the fallback for readTimes if a board's history is damaged. Each setting with plans or with
+// estimateDecisions is the fallback for readDecisions if a board's history is damaged. Each setting with plans or with
 // a non-zero value gets the time of the board's last change of any setting. So the estimate may be too late.
 // It skips the versions that recordRestore has written, because they change nothing.
-func estimateTimes(ctx context.Context, st store.Store, newest board.SettingsRecord) timesBySetting {
+func estimateDecisions(ctx context.Context, st store.Store, newest board.SettingsRecord) decisionsBySetting {
 	dated := newest // the version that gives the time
 	for version := newest.Version - 1; version > 0 && whyBeginsWith(dated, restoredWord); version-- {
 		// An unreadable version normally leaves dated zero, which ends the loop. The estimate is then time 0.
@@ -149,63 +149,63 @@ func estimateTimes(ctx context.Context, st store.Store, newest board.SettingsRec
 		dated, _ = settingsAt(ctx, st, version)
 	}
 	newest.AtMs = dated.AtMs
-	times := timesBySetting{}
+	decisions := decisionsBySetting{}
 	// Comparing with empty settings makes each setting with plans or a non-zero value look newly decided.
-	times.addVersion(&board.SettingsRecord{}, &newest)
-	return times
+	decisions.addVersion(&board.SettingsRecord{}, &newest)
+	return decisions
 }
 
-const timesPrefix = store.RestorePrefix + "decided/"
+const decisionsPrefix = store.RestorePrefix + "decided/"
 
-// timesRowKey returns the key of the times row for a version of the settings.
+// decisionsRowKey returns the key of the decisions row for a version of the settings.
 // The key includes the version's time, because a restored board reuses the version numbers that followed its backup.
-func timesRowKey(version *board.SettingsRecord) store.ClaimKey {
-	key := fmt.Sprintf("%s%d-%d", timesPrefix, version.Version, version.AtMs)
+func decisionsRowKey(version *board.SettingsRecord) store.ClaimKey {
+	key := fmt.Sprintf("%s%d-%d", decisionsPrefix, version.Version, version.AtMs)
 	// The store has 256 partitions for claims. This package puts all its claims into partition 0.
 	return store.ClaimKey{Partition: store.Claims(0), Key: key}
 }
 
-// readTimesRows returns the times that earlier restores have stored, by the key of their row.
-func readTimesRows(ctx context.Context, st store.Store) (map[string]timesBySetting, error) {
-	stored := map[string]timesBySetting{}
-	for row, err := range st.Rows(ctx, store.Claims(0), timesPrefix) {
+// readDecisionsRows returns the known decisions that earlier restores have stored, by the key of their row.
+func readDecisionsRows(ctx context.Context, st store.Store) (map[string]decisionsBySetting, error) {
+	stored := map[string]decisionsBySetting{}
+	for row, err := range st.Rows(ctx, store.Claims(0), decisionsPrefix) {
 		if err != nil {
 			return nil, err
 		}
-		if !strings.HasPrefix(row.Key, timesPrefix) {
+		if !strings.HasPrefix(row.Key, decisionsPrefix) {
 			break // Rows only starts at the prefix, and goes on to later keys
 		}
-		var times timesBySetting
-		if err := json.Unmarshal(row.Value, &times); err != nil {
+		var decisions decisionsBySetting
+		if err := json.Unmarshal(row.Value, &decisions); err != nil {
 			continue // without its row, the restore's version counts as a person's decision
 		}
-		stored[row.Key] = times
+		stored[row.Key] = decisions
 	}
 	return stored, nil
 }
 
-// fitIntoRow drops the decisions that are set aside if the times row would be too large. It adds a note if so.
-func (times timesBySetting) fitIntoRow(report *Report) {
-	value, _ := json.Marshal(times) // writeTimesRow returns the error
+// fitIntoRow drops the decisions that are set aside if the decisions row would be too large. It adds a note if so.
+func (decisions decisionsBySetting) fitIntoRow(report *Report) {
+	value, _ := json.Marshal(decisions) // writeDecisionsRow returns the error
 	if len(value) <= store.CommitRowBytesMax {
 		return
 	}
-	for name, known := range times {
-		times[name] = knownDecisions{decisionTime: known.timeInEffect()}
+	for name, known := range decisions {
+		decisions[name] = knownDecisions{decisionTime: known.timeInEffect()}
 	}
 	report.addNotef("The newer settings that this restore did not apply in full are too large to remember. " +
 		"If you restore another backup, check its pause and its protected areas.")
 }
 
-// writeTimesRow stores the times for a version of the settings. It overwrites an existing row.
-func writeTimesRow(
-	ctx context.Context, st store.Store, version *board.SettingsRecord, times timesBySetting,
+// writeDecisionsRow stores the known decisions for a version of the settings. It overwrites an existing row.
+func writeDecisionsRow(
+	ctx context.Context, st store.Store, version *board.SettingsRecord, decisions decisionsBySetting,
 ) error {
-	value, err := json.Marshal(times)
+	value, err := json.Marshal(decisions)
 	if err != nil {
 		return err
 	}
 	overwrite := func([]byte) []byte { return value }
-	_, err = timesRowKey(version).Update(ctx, st, nil /* first guess at the current value */, overwrite)
+	_, err = decisionsRowKey(version).Update(ctx, st, nil /* first guess at the current value */, overwrite)
 	return err
 }

@@ -69,12 +69,13 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, services *app.Offline) er
 		return err
 	}
 	starts := k.readEventStarts(ctx)
-	hidesOrShows := lastHideOrShowByStart(services.People.Corrections.All(), starts)
+	allCorrections := services.People.Corrections.All() // the backup's own corrections, and the kept ones
+	hidesOrShows := lastHideOrShowByStart(allCorrections, starts)
 	for _, e := range events {
 		lastHideOrShow, ok := hidesOrShows[e.startMs] // a correction whose Hidden is not nil
 		mustBeHidden := ok && *lastHideOrShow.Hidden
 		correctsEvent := func(c corrections.Correction) bool { return c.EndJob == e.endJob }
-		countsAsKept := slices.ContainsFunc(k.corrections, correctsEvent)
+		countsAsKept := slices.ContainsFunc(k.keptCorrections, correctsEvent)
 		isHidden := history.Event{EndJob: e.endJob}.Hidden(services.People.Corrections)
 		if mustBeHidden && !isHidden {
 			err := k.endAndHide(ctx, services, e, lastHideOrShow)
@@ -172,7 +173,7 @@ func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
 	if !k.endedEvent {
 		events = events[:len(events)-1] // the current event is not finished
 	}
-	for _, c := range k.corrections {
+	for _, c := range k.keptCorrections {
 		startMs, known := starts.of(c)
 		concerns := func(e event) bool {
 			hasSameStart := known && e.startMs == startMs

@@ -37,8 +37,8 @@ func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, fail
 }
 
 // keepJobs copies the rollbacks and undos that concern the target. writeMissingJobs filters out other kinds of jobs.
-// keepJobs itself leaves out the jobs of bulk actions, which treat many users at once, such as removals.
-// keepPeople copies those actions, and finishModeration starts their jobs again.
+// keepJobs itself leaves out the jobs that belong to a removal, to its undo, or to the undo of all that one moderator
+// did. keepPeople copies those decisions, and finishModeration starts their jobs again.
 func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 	jobs, err := readJobRows(ctx, from)
 	if err != nil {
@@ -52,8 +52,8 @@ func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 		// The job must also be newer than the target's creation. An older job selects none of the target's placements.
 		isAfterTargetCreation := job.AtMs > k.meta.CreatedAtMs
 		concernsTarget := sameBoard || (suitsAnyBoard && isAfterTargetCreation)
-		isOfBulkAction := job.Removal != "" // Removal is the ID of the job's bulk action, of any kind
-		return isOfBulkAction || !concernsTarget
+		isStartedAgain := job.Removal != "" // all three kinds of decision above put their ID into Removal
+		return isStartedAgain || !concernsTarget
 	})
 	return k.writeMissingJobs(ctx, jobs)
 }
@@ -78,7 +78,7 @@ func (k *keeper) writeMissingJobs(ctx context.Context, jobs []store.JobRow) erro
 	}
 	for _, job := range jobs {
 		selection := job.Selection()    // says which tiles or placements the job changes
-		isUndo := job.UndoesNumber != 0 // the Number of the job that this job undoes
+		isUndo := job.UndoesNumber != 0 // UndoesNumber is the Number of the undone job, or 0
 		switch {
 		case known[job.Number]:
 			continue

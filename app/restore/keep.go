@@ -34,12 +34,12 @@ type keeper struct {
 	report *Report
 	log    *slog.Logger
 
-	backupKey   *app.KeyHash             // the hash of the backup's own session key; may be nil
-	startTimes  timesBySetting           // the times of the target's decisions, from which keepSettings starts
-	corrections []corrections.Correction // the kept corrections of finished events (see events.go)
-	droppedJobs map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
-	reopened    bool                     // the target is open, although a newer board is closed
-	endedEvent  bool                     // the restore has ended the target's current event
+	sessionKeyHash   *app.KeyHash             // the hash of the backup's session key; may be nil
+	initialDecisions decisionsBySetting       // what the target knew about its settings before any were kept
+	keptCorrections  []corrections.Correction // see events.go
+	droppedJobs      map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
+	reopened         bool                     // the target is open, although a newer board is closed
+	endedEvent       bool                     // the restore has ended the target's current event
 }
 
 // keepProtections copies the protections of the newer boards to the target. Then it runs the target without a server,
@@ -56,7 +56,7 @@ func keepProtections(
 		return err
 	}
 	k := &keeper{target: target, meta: meta, newer: newer, report: report, log: log, droppedJobs: map[uint64]bool{}}
-	k.backupKey, err = app.ReadKeyHash(ctx, target)
+	k.sessionKeyHash, err = app.ReadKeyHash(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -120,13 +120,13 @@ func (k *keeper) damageReporter(part string, from newerBoard) func(error) {
 // The key is not a Protection, so the report does not count it.
 func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
 	hash, _ := app.ReadKeyHash(ctx, from) // a damaged board must not block the restore
-	if hash != nil && k.backupKey != nil && hash.ID == k.backupKey.ID {
+	if hash != nil && k.sessionKeyHash != nil && hash.ID == k.sessionKeyHash.ID {
 		// The newer board has the same key as the backup, so there is nothing to keep. Copying the hash could even
 		// overwrite a newer key's hash, which an earlier call has kept from the newest copy.
 		return nil
 	}
 	// Other packages say "carry" for "keep".
-	// CarryKeyHash makes sure that a different board's key never passes as the target's key.
+	// CarryKeyHash gives the target the key only if from is the same board.
 	return app.CarryKeyHash(ctx, from, k.target)
 }
 
@@ -150,7 +150,7 @@ func (k *keeper) keepPeople(ctx context.Context, from newerBoard) error {
 		targetKnowsMore := carried.SourceIsBehind
 		r.ReplacedWasUpToDate = !targetKnowsMore
 	}
-	k.corrections = append(k.corrections, carried.Corrections...)
+	k.keptCorrections = append(k.keptCorrections, carried.Corrections...)
 	return nil
 }
 
@@ -207,7 +207,7 @@ func (k *keeper) applyWithServices(ctx context.Context, services *app.Offline) e
 		return err
 	}
 	k.finishModeration(ctx, services)
-	if err := k.keepRemovalEndTimes(ctx, services); err != nil {
+	if err := k.keepRemovalFinishTimes(ctx, services); err != nil {
 		return err
 	}
 	// BlankAll deletes the names of all erased users from their rows.
@@ -221,14 +221,14 @@ func (k *keeper) applyWithServices(ctx context.Context, services *app.Offline) e
 	return k.keepHiddenEvents(ctx, services)
 }
 
-// keepRemovalEndTimes gives each kept removal the end time that it had on the newer board.
+// keepRemovalFinishTimes copies the time at which each kept removal finished its work on the newer board.
 // That time matters, because a removal also hides what its users made before it finished:
 //   - the groups that they created;
 //   - the reports that they sent to the moderators (package people/reports).
 //
 // For example, Eve's removal finishes at 13:00. She is unbanned, and creates a group at 13:30. A restore runs the
-// removal again at 14:00. With 14:00 as its end time, the removal would hide her new group.
-func (k *keeper) keepRemovalEndTimes(ctx context.Context, services *app.Offline) error {
+// removal again at 14:00. With 14:00 as its finish time, the removal would hide her new group.
+func (k *keeper) keepRemovalFinishTimes(ctx context.Context, services *app.Offline) error {
 	return k.forEachNewerBoard(ctx, func(ctx context.Context, from newerBoard) error {
 		return services.People.CarryRemovalEnds(ctx, from)
 	})

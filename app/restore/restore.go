@@ -106,8 +106,8 @@ func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {
 	if err != nil {
 		return r, err
 	}
-	// If Finish has just completed a reset, this restore replaces the empty board that the reset has made.
-	// Protections that the reset has lost cannot be copied from that board, so report those losses too.
+	// Finish may have completed a reset that failed to keep some protections, for example from a damaged board.
+	// This restore then lacks those protections too, so it repeats the reset's warnings.
 	r.Lost = earlier.Lost
 	// Stage provides a directory for the target. Once that directory is filled, Stage makes the target ready for
 	// Finish. The current board stays untouched.

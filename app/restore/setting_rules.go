@@ -168,14 +168,18 @@ func refuseOpenSignIn(c *choice) {
 //  3. If either schedule has or plans a pause, the newer schedule wins.
 //  4. Otherwise no protection is involved, and the backup's schedule wins.
 func chooseSchedule(c *choice) {
-	if isPaused(&c.chosen) {
-		return // rule 1; c.chosen already has the newer schedule
+	switch {
+	case isPaused(&c.chosen): // rule 1; c.chosen already has the newer schedule
+	case c.chosen.StaysClosed() || c.before.StaysClosed(): // rule 2
+		useScheduleOfBackup(c)
+	case hasOrPlansPause(&c.chosen) || hasOrPlansPause(&c.before): // rule 3
+	default: // rule 4
+		useScheduleOfBackup(c)
 	}
-	involvesPause := hasOrPlansPause(&c.chosen) || hasOrPlansPause(&c.before)
-	if involvesPause && !c.chosen.StaysClosed() && !c.before.StaysClosed() {
-		return // rule 3
-	}
-	// Rules 2 and 4 remain.
+}
+
+// useScheduleOfBackup sets the newer schedule aside. It adds a note if that schedule plans a pause.
+func useScheduleOfBackup(c *choice) {
 	if hasOrPlansPause(&c.chosen) {
 		c.note = "The board has the schedule of the backup, which may lack a planned pause. " +
 			"To check that, run: placed ctl settings plan list"

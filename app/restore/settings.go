@@ -22,13 +22,13 @@ const keptWhy = "kept the newer protections"
 type boardSettings struct {
 	board.SettingsRecord // has version 0 if the board has no settings
 
-	times        timesBySetting
+	decisions    decisionsBySetting
 	eventStartMs int64 // when the current event began; this time identifies the event on every board
 }
 
 // timeInEffect returns the time of the decision that a setting follows on this board.
 func (b *boardSettings) timeInEffect(s *setting) decisionTime {
-	return b.times[s.name()].timeInEffect()
+	return b.decisions[s.name()].timeInEffect()
 }
 
 // isBehind reports whether a setting on this board follows an earlier decision than d.
@@ -43,10 +43,10 @@ func readBoardSettings(ctx context.Context, st store.Store, reportDamage func(er
 	if err != nil {
 		return b, err
 	}
-	b.times, err = readTimes(ctx, st)
+	b.decisions, err = readDecisions(ctx, st)
 	if err != nil {
 		reportDamage(err)
-		b.times = estimateTimes(ctx, st, b.SettingsRecord)
+		b.decisions = estimateDecisions(ctx, st, b.SettingsRecord)
 	}
 	if events, _ := readEvents(ctx, st); len(events) > 0 { // keepJobs reports damaged jobs
 		b.eventStartMs = events[len(events)-1].startMs
@@ -78,36 +78,36 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 	if err != nil || current.Version == 0 {
 		return err
 	}
-	// keepSettings runs a second time if the restore ends an event. The second call starts from the same times as the
-	// first, because the restore's own changes to the settings must not count as decisions.
-	if k.startTimes == nil {
-		k.startTimes = current.times
+	// keepSettings runs a second time if the restore ends an event. The second call starts from the same decisions as
+	// the first, because the restore's own changes to the settings must not count as decisions.
+	if k.initialDecisions == nil {
+		k.initialDecisions = current.decisions
 	}
 	// next becomes the target's next version of the settings. It inherits the current version's time (AtMs), which is
 	// the time of this restore or reset.
 	next := current
 	next.Version++
 	next.Why = keptWhy
-	next.times = maps.Clone(k.startTimes)
+	next.decisions = maps.Clone(k.initialDecisions)
 	related, unrelated := k.readNewerSettings(ctx)
 	isChanged := false
 	for _, s := range protectingSettings {
-		if newest := s.boardWithNewestDecision(next.times[s.name()], related); newest != nil {
-			k.applyNewest(&s, &next, newest)
+		if from := s.boardWithNewestDecision(next.decisions[s.name()], related); from != nil {
+			k.applyNewest(&s, &next, from)
 		}
 		for _, other := range unrelated {
 			k.applyAccessOfUnrelated(&s, &next, &other)
 		}
 		isChanged = isChanged || !s.sameValueAndPlans(&current.Settings, &next.Settings)
 	}
-	next.times.fitIntoRow(k.report)
+	next.decisions.fitIntoRow(k.report)
 	if !isChanged {
-		// The times may be newer all the same, as when a host has turned a setting on and off again since the backup.
-		// Without those times, a later restore of a backup from in between would leave the setting on.
-		return writeTimesRow(ctx, k.target, &current.SettingsRecord, next.times)
+		// A decision may be newer all the same, as when a host has turned a setting on and off again since the backup.
+		// Without that decision's time, a later restore of a backup from in between would leave the setting on.
+		return writeDecisionsRow(ctx, k.target, &current.SettingsRecord, next.decisions)
 	}
-	// The row comes first, so that an interruption leaves no version without its times.
-	if err := writeTimesRow(ctx, k.target, &next.SettingsRecord, next.times); err != nil {
+	// The row comes first, so that an interruption leaves no version without its decisions row.
+	if err := writeDecisionsRow(ctx, k.target, &next.SettingsRecord, next.decisions); err != nil {
 		return err
 	}
 	return commitSettings(ctx, k.target, next.SettingsRecord)
@@ -118,7 +118,7 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 func (s *setting) boardWithNewestDecision(ofTarget knownDecisions, boards []boardSettings) (newest *boardSettings) {
 	best := ofTarget
 	for i := range boards {
-		if known := boards[i].times[s.name()]; known.knowsMoreThan(best) {
+		if known := boards[i].decisions[s.name()]; known.knowsMoreThan(best) {
 			newest = &boards[i]
 			best = known
 		}
@@ -140,17 +140,18 @@ func (s *setting) decisionOn(b *boardSettings) *decision {
 //   - possibly a later decision, which an earlier restore has set aside.
 func (k *keeper) applyNewest(s *setting, target, newer *boardSettings) {
 	inEffect := s.decisionOn(newer)
-	setAside := newer.times[s.name()].SetAside
+	setAside := newer.decisions[s.name()].SetAside
 	newest := cmp.Or(setAside, inEffect)
 	k.applyDecision(s, target, newest)
-	// applyDecision gives the target the decision's time if it applies the decision in full, or if its refusal is final.
-	// Otherwise the target stays behind, and may even be behind the older decision, inEffect. Then try inEffect too.
+	// applyDecision gives the target the decision's time if it applies all of it, or if its refusal is final.
+	// Otherwise the target stays behind.
 	if setAside != nil && target.isBehind(s, inEffect) {
+		// setAside did not apply. Fall back on the newer board's decision in effect, which is later than the target's.
 		k.applyDecision(s, target, inEffect)
 	}
 	// If the newest decision still does not apply, set it aside for the next restore.
 	if target.isBehind(s, newest) {
-		target.times[s.name()] = knownDecisions{decisionTime: target.timeInEffect(s), SetAside: newest}
+		target.decisions[s.name()] = knownDecisions{decisionTime: target.timeInEffect(s), SetAside: newest}
 	}
 }
 
@@ -184,10 +185,10 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 	target.SettingsRecord = result
 	switch {
 	case !c.setsAside: // the decision is dealt with: it was applied, or the refusal is final
-		target.times[s.name()] = knownDecisions{decisionTime: d.Time}
+		target.decisions[s.name()] = knownDecisions{decisionTime: d.Time}
 	case s.sameValueAndPlans(&c.before, &c.chosen): // nothing was applied, so the old time stays
 	default: // a part was applied; one more step ranks the result after the old value
-		target.times[s.name()] = knownDecisions{decisionTime: timeBefore.nextStep()}
+		target.decisions[s.name()] = knownDecisions{decisionTime: timeBefore.nextStep()}
 	}
 
 	k.report.addSetting(s, &c.before, &c.chosen)
@@ -222,8 +223,9 @@ func (k *keeper) applyAccessOfUnrelated(s *setting, target, other *boardSettings
 	k.report.addSetting(s, &target.Settings, &other.Settings)
 	s.copyValue(&target.Settings, &other.Settings)
 	// The restriction counts as a new decision, made at the time of this restore, which is target.AtMs.
-	target.times[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: target.AtMs}}
-	k.startTimes[s.name()] = target.times[s.name()] // a second call of keepSettings must not forget this decision
+	target.decisions[s.name()] = knownDecisions{decisionTime: decisionTime{AtMs: target.AtMs}}
+	// A second call of keepSettings must start with this decision, or the decisions row would lose it.
+	k.initialDecisions[s.name()] = target.decisions[s.name()]
 }
 
 func checkStorable(r board.SettingsRecord) error {

@@ -308,10 +308,10 @@ func TestAreasOfALaterEventSurviveTwoRestores(t *testing.T) {
 
 func TestALargeDecisionDoesNotFailTheRestore(t *testing.T) {
 	large := &decision{Settings: board.Settings{Protected: make([]board.Rect, store.CommitRowBytesMax/10)}}
-	times := timesBySetting{"protected": {decisionTime{AtMs: 7}, large}}
+	times := decisionsBySetting{"protected": {decisionTime{AtMs: 7}, large}}
 	var report Report
 	times.fitIntoRow(&report)
-	must(t, writeTimesRow(t.Context(), boardWith(t), &board.SettingsRecord{}, times))
+	must(t, writeDecisionsRow(t.Context(), boardWith(t), &board.SettingsRecord{}, times))
 	if times["protected"].AtMs != 7 || len(report.Notes) != 1 {
 		t.Errorf("got %v and the notes %q, want the time and a note", times, report.Notes)
 	}
