@@ -23,6 +23,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -116,6 +117,7 @@ type Cache struct {
 	pace         pacer
 	caughtUpRule int // the version of the rule at the last reading of fingerprints
 
+	drawCalls atomic.Int32  // calls of Draw that run or wait
 	openFiles chan struct{} // has an element for each body that is being served
 
 	mu         sync.Mutex // guards the fields below

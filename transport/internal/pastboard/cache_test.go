@@ -265,6 +265,26 @@ func TestNoFileKeepsShowingARemoval(t *testing.T) {
 	})
 }
 
+func TestTheWorkerGivesWayToVisitorsForALimitedTime(t *testing.T) {
+	for visitors, want := range []time.Duration{0, giveWayMax} {
+		inBubble(t, func(t *testing.T, n *node) {
+			key := n.paintEverywhere()
+			var callsDuringDraw int32
+			n.afterBlock = func() { callsDuringDraw = n.cache.drawCalls.Load() }
+			n.get(key)
+			n.removeTroll()
+			n.blocksDrawn = 0
+			n.cache.drawCalls.Add(int32(visitors) * callsDuringDraw) // as if a visitor's board were always being drawn
+			began := time.Now()
+			historytest.Must(0, n.sweep())
+			if waited := time.Since(began).Truncate(time.Second); waited != want {
+				t.Errorf("with %d visitors, the worker has waited %v, want %v", visitors, waited, want)
+			}
+			n.wantDrawn("the worker", 2)
+		})
+	}
+}
+
 func TestFullDisk(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node) {
 		key := n.paintEverywhere()

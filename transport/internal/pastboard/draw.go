@@ -63,6 +63,8 @@ func (r *request) inParts() bool { return r.Format == Packed && r.view.Shrink ==
 // It draws only what the stored board lacks, and stores the result.
 // If the view does not fit the board, the error comes from package problem, and is meant for the client.
 func (c *Cache) Draw(ctx context.Context, key Key) (Board, error) {
+	c.drawCalls.Add(1)
+	defer c.drawCalls.Add(-1)
 	c.working.Lock()
 	defer c.working.Unlock()
 	c.pace.begin()

@@ -17,6 +17,11 @@ const (
 	sweepEvery = time.Minute
 	// sweepPause is the wait after each board that the worker has drawn. Visitors then rarely wait behind it.
 	sweepPause = 250 * time.Millisecond
+	// giveWayMax is how long each round may wait in total while visitors' boards are drawn. After a removal, many
+	// visitors wait at once. The limit ensures that outdated files are replaced even if visitors never stop asking.
+	giveWayMax = 30 * time.Second
+	// giveWayStep is the time between two checks during that wait.
+	giveWayStep = 50 * time.Millisecond
 	// refreshTimeout ends the work on one board, so that a store that hangs does not keep visitors waiting.
 	refreshTimeout = 2 * time.Minute
 	// popularFor is how long after its last use an outdated board is updated. Later it is deleted.
@@ -44,7 +49,11 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	writeError := c.writeError
 	c.writeError = nil
 	c.mu.Unlock()
+	var waited time.Duration
 	for key := range entries {
+		for c.drawCalls.Load() > 0 && waited < giveWayMax && worker.Sleep(ctx, giveWayStep) {
+			waited += giveWayStep
+		}
 		if err := c.refresh(ctx, key, busy()); err != nil {
 			return errors.Join(writeError, err)
 		}
