@@ -182,8 +182,8 @@ func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
 		switch {
 		case slices.ContainsFunc(events, concerns):
 			// The target has this event, so there is no note.
-			// Known gap: if only the start time matches, and endAndHide has not copied the correction, the correction
-			// has no effect. The operator is not told.
+			// Known gap: the target may have ended this event with a different end job. The correction then applies only
+			// if the restore hides the event again. Otherwise a new title, for example, is lost without a note.
 		case c.AtMs <= k.meta.CreatedAtMs: // the correction is from before a reset
 		case !known && c.Hidden != nil && *c.Hidden:
 			k.report.addLossf("Event %d was hidden, and the restore cannot tell if the backup has that event.",

@@ -37,8 +37,6 @@ func readJobRows(ctx context.Context, st store.Store) (jobs []store.JobRow, fail
 }
 
 // keepJobs copies the rollbacks and undos that concern the target. writeMissingJobs filters out other kinds of jobs.
-// keepJobs itself leaves out the jobs that belong to a removal, to its undo, or to the undo of all that one moderator
-// did. keepPeople copies those decisions, and finishModeration starts their jobs again.
 func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 	jobs, err := readJobRows(ctx, from)
 	if err != nil {
@@ -52,7 +50,9 @@ func (k *keeper) keepJobs(ctx context.Context, from newerBoard) error {
 		// The job must also be newer than the target's creation. An older job selects none of the target's placements.
 		isAfterTargetCreation := job.AtMs > k.meta.CreatedAtMs
 		concernsTarget := sameBoard || (suitsAnyBoard && isAfterTargetCreation)
-		isStartedAgain := job.Removal != "" // all three kinds of decision above put their ID into Removal
+		// Removal is set if one of these started the job: a removal, its undo, or the undo of a moderator's actions.
+		// keepPeople copies those decisions, and finishModeration starts their jobs again.
+		isStartedAgain := job.Removal != ""
 		return isStartedAgain || !concernsTarget
 	})
 	return k.writeMissingJobs(ctx, jobs)

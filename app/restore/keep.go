@@ -35,7 +35,7 @@ type keeper struct {
 	log    *slog.Logger
 
 	sessionKeyHash   *app.KeyHash             // the hash of the backup's session key; may be nil
-	initialDecisions decisionsBySetting       // what the target knew about its settings before any were kept
+	initialDecisions decisionsBySetting       // the backup's own decisions, and those of applyAccessOfUnrelated
 	keptCorrections  []corrections.Correction // see events.go
 	droppedJobs      map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
 	reopened         bool                     // the target is open, although a newer board is closed
@@ -126,7 +126,7 @@ func (k *keeper) keepKeyHash(ctx context.Context, from newerBoard) error {
 		return nil
 	}
 	// Other packages say "carry" for "keep".
-	// CarryKeyHash gives the target the key only if from is the same board.
+	// CarryKeyHash stores the hash as valid only if from is the same board as the target.
 	return app.CarryKeyHash(ctx, from, k.target)
 }
 

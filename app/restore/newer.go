@@ -137,6 +137,7 @@ func (n *newerBoards) completeTargetIn(
 	if len(n.boards) == 0 {
 		return nil
 	}
+	// backup.OpenBoard suits only a few writes, because it turns compaction off. The kept jobs may write many tiles.
 	config := pebble.DefaultConfig(dir)
 	config.Logger = log
 	st, err := pebble.Open(config)

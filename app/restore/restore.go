@@ -6,9 +6,9 @@
 //
 // The package uses these terms:
 //   - A protection is a decision such as a ban, an erasure, or making the board private. protections.go lists them.
-//   - The backup is the archive or the restore point that is being restored.
-//   - The bucket is where a running board continuously stores restore points, which are called copies. If the backup
-//     comes from a bucket, the newest copy is that bucket's newest readable restore point of the board.
+//   - The bucket is where a running board continuously stores copies of itself.
+//   - The backup is what is being restored: a backup file, or a copy from the bucket.
+//   - If the backup comes from a bucket, the newest copy is that bucket's newest readable copy of the board.
 //   - The target is the board that a restore or a reset builds. It begins with the backup's content, or empty.
 //   - The replaced board is the board whose place the target takes.
 //   - A newer board is a board that may have protections that the target lacks. There are at most two: the newest copy

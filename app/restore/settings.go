@@ -78,8 +78,8 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 	if err != nil || current.Version == 0 {
 		return err
 	}
-	// keepSettings runs a second time if the restore ends an event. The second call starts from the same decisions as
-	// the first, because the restore's own changes to the settings must not count as decisions.
+	// keepSettings runs a second time if the restore ends an event. The second call ignores the target's history,
+	// because the changes that ended the event must not count as decisions.
 	if k.initialDecisions == nil {
 		k.initialDecisions = current.decisions
 	}
@@ -187,7 +187,7 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 	case !c.setsAside: // the decision is dealt with: it was applied, or the refusal is final
 		target.decisions[s.name()] = knownDecisions{decisionTime: d.Time}
 	case s.sameValueAndPlans(&c.before, &c.chosen): // nothing was applied, so the old time stays
-	default: // a part was applied; one more step ranks the result after the old value
+	default: // protected areas were merged; the step lets a later restore prefer them to the backup's areas
 		target.decisions[s.name()] = knownDecisions{decisionTime: timeBefore.nextStep()}
 	}
 
