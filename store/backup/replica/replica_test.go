@@ -212,7 +212,7 @@ func TestResetContinuesTheBoard(t *testing.T) {
 	s := w.start(dir.Board())
 	s.copied()
 	before := w.now.Add(time.Second)
-	w.must(errors.Join(s.store.Close(), restore.Reset(t.Context(), dir, board.DefaultSettings(), "host", "", quiet)))
+	w.must(errors.Join(s.store.Close(), restore.PrepareReset(t.Context(), dir, board.DefaultSettings(), "host", "", quiet)))
 	_, err := restore.Finish(t.Context(), dir, quiet)
 	w.must(err)
 	w.must(w.start(dir.Board()).roundAfter(time.Minute))
