@@ -11,7 +11,6 @@ import (
 
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking/score"
-	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -156,7 +155,6 @@ func (c *counter) round(ctx context.Context) error {
 	}
 	recountBegan := time.Now()
 	for c.tally.hasStaleBlocks() && time.Since(recountBegan) < recountSlice {
-		worker.Yield()
 		if err := c.tally.recountOne(ctx); err != nil {
 			return err
 		}
