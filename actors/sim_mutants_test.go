@@ -75,7 +75,7 @@ var mutants = map[string][]testmutant.Patch{
 
 	// Shells and routing.
 	"changed bytes after an unknown outcome":  {{"internal/storeio/storeio.go", "wait = min(", "if MUTANT { c = c.Clone(); c.Head.Attempt++ }; OLD"}},
-	"session IDs start at 1 in every process": {{"internal/router/router.go", "r.lastSession.Store(n.Env.Random() >> 2)", "if !MUTANT { OLD }"}},
+	"session IDs start at 1 in every process": {{"internal/router/router.go", "r.lastSession.Store(n.Env.Random() >> 3)", "if !MUTANT { OLD }"}},
 	"loop without a hop limit": {
 		{"internal/router/router.go", "if alreadyForwarded", "OLD && !MUTANT"},
 		{"internal/router/regions.go", "&& !m.NoForward {", "&& (!m.NoForward || MUTANT) {"},
