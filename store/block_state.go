@@ -204,7 +204,8 @@ func (d *decoder) chunkState(version uint64) *ChunkState {
 	return c
 }
 
-// tileVersions reads the age of each tile of a chunk, in a block with this version.
+// tileVersions reads which commit last placed each tile of a chunk. version is the block's newest commit.
+// Each tile has an age: 1 for that commit, 2 for the commit before, and 0 if the tile was never placed.
 // A removal decodes the snapshots of hundreds of blocks, so this loop does without the slower decoder.upTo.
 func (d *decoder) tileVersions(version uint64) TileVersions {
 	var versions [board.ChunkTiles]uint64

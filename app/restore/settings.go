@@ -143,7 +143,7 @@ func (k *keeper) applyNewest(s *setting, target, newer *boardSettings) {
 	setAside := newer.decisions[s.name()].SetAside
 	newest := cmp.Or(setAside, inEffect)
 	k.applyDecision(s, target, newest)
-	// applyDecision gives the target the decision's time if it applies all of it, or if its refusal is final.
+	// applyDecision gives the target the decision's time after applying the whole decision, or a final refusal.
 	// Otherwise the target stays behind.
 	if setAside != nil && target.isBehind(s, inEffect) {
 		// setAside did not apply. Fall back on the newer board's decision in effect, which is later than the target's.
