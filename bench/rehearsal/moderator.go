@@ -51,7 +51,8 @@ func (r *run) moderate(ctx context.Context) error {
 
 // removeAndAwait removes a player, and waits until the rankings and the past follow. The report counts a removal that fails.
 func (r *run) removeAndAwait(ctx context.Context, troll int) error {
-	if r.timed("finding, previewing and removing a player", func() error { return r.remove(ctx, troll) }) != nil {
+	remove := func() error { return r.remove(ctx, troll) }
+	if r.timed("finding, previewing and removing a player", func() error { return r.repeatAfterKill(ctx, remove) }) != nil {
 		return nil
 	}
 	return r.await(ctx, afterRemoval, time.Now(), func(ctx context.Context) bool {
@@ -98,6 +99,29 @@ func (r *run) killOnce(ctx context.Context) error {
 	r.readyAt = time.Now()
 	r.mu.Unlock()
 	return r.awaitReaders(ctx, afterKill, killedAt)
+}
+
+// repeatAfterKill sends a request. If that fails and has overlapped the killed node's downtime, it waits for the node,
+// and sends the request once more. The moderator needs this, because the admin port is not behind the balancer.
+func (r *run) repeatAfterKill(ctx context.Context, send func() error) error {
+	sentAt := time.Now()
+	err := send()
+	if err == nil || !r.wasDownSince(sentAt) {
+		return err
+	}
+	for r.wasDownSince(time.Now()) {
+		if err := sleep(ctx, awaitPollEvery); err != nil {
+			return err
+		}
+	}
+	return send()
+}
+
+// wasDownSince reports whether the killed node has been down at any moment from a time until now.
+func (r *run) wasDownSince(since time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !r.killedAt.IsZero() && (r.readyAt.IsZero() || r.readyAt.After(since))
 }
 
 // duringRestart reports whether the restart excuses a request that was due at a time. That includes the people's retries.
