@@ -224,6 +224,7 @@ func TestSettledBoards(t *testing.T) {
 		"earlier placement pending":   {nowMs - 5000, nowMs - 4000, nowMs - 6000, false},
 		"old placement still pending": {nowMs - settledAfterMs - 1, nowMs, 17, false},
 		"later placement pending":     {nowMs - 5000, nowMs - 4000, nowMs - 4500, true},
+		"shard clocks are ahead":      {nowMs, nowMs + 5000, 0, false},
 		"the same millisecond":        {nowMs - 5000, nowMs - 5000, 0, false},
 	} {
 		core := mem.NewData()

@@ -12,25 +12,25 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-const (
-	// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
-	settledAfterMs = 600_000
-	// watermarkMaxAge is how long a watermark is used. It expires because it relies on the node's clock.
-	watermarkMaxAge = 2 * checkpointInterval
-)
+// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
+const settledAfterMs = 600_000
 
 // watermark says which part of the past can no longer change. Boards of that part need no reads of new commits.
 type watermark struct {
-	settledBeforeMs int64 // every earlier placement is in its block's journal
-	foundAt         time.Time
+	settledBeforeMs int64     // every earlier placement is in its block's journal
+	foundAtMs       int64     // by the wall clock
+	foundAt         time.Time // by the monotonic clock
 }
 
 // nothingSettled is the watermark that includes no time.
 var nothingSettled = watermark{}
 
-// includes reports whether a time is settled, and the watermark has not expired.
+// includes reports whether a time is settled. A watermark relies on the node's wall clock.
+// So if that clock has been set back since, the watermark moves back by as much.
 func (w watermark) includes(atMs int64, now time.Time) bool {
-	return atMs < w.settledBeforeMs && now.Sub(w.foundAt) < watermarkMaxAge
+	expectedNowMs := w.foundAtMs + time.Since(w.foundAt).Milliseconds()
+	setBackMs := max(0, expectedNowMs-now.UnixMilli())
+	return atMs < w.settledBeforeMs-setBackMs
 }
 
 // lastWatermark returns the last watermark that was found.
@@ -48,6 +48,7 @@ func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) 
 	if last := p.lastWatermark(); last.includes(atMs, now) {
 		return last, nil
 	}
+	found := watermark{foundAtMs: now.UnixMilli(), foundAt: time.Now()}
 	byShard := make([]int64, board.Shards)
 	// Reading a head may wait for a commit. So use sharedReaders with any store, also the embedded one.
 	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) (err error) {
@@ -57,7 +58,8 @@ func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) 
 	if err != nil {
 		return nothingSettled, err
 	}
-	found := watermark{settledBeforeMs: slices.Min(byShard), foundAt: now}
+	// The present is never settled, even if all shards' clocks are ahead. So the worker always reads the new commits.
+	found.settledBeforeMs = min(slices.Min(byShard), found.foundAtMs)
 	p.watermark.Store(&found)
 	return found, nil
 }
