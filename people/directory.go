@@ -230,10 +230,13 @@ func (d *Directory) describeLink(ctx context.Context, id string) board.NameEntry
 // describeLinks calls describeLink for each ID.
 func (d *Directory) describeLinks(ctx context.Context, ids []string) []board.NameEntry {
 	list := make([]board.NameEntry, len(ids))
-	_ = worker.InParallel(readsAtOnce, len(ids), func(i int) error {
+	err := worker.InParallel(readsAtOnce, len(ids), func(i int) error {
 		list[i] = d.describeLink(ctx, ids[i])
 		return nil
 	})
+	if err != nil { // only a panic gives an error here; pass it on to the caller's goroutine
+		panic(err)
+	}
 	return list
 }
 

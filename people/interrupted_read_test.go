@@ -5,6 +5,8 @@ import (
 	"errors"
 	"iter"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -43,4 +45,35 @@ func TestInterruptedReadKeepsItsEvents(t *testing.T) {
 	if list := entries(t, open(t, st)); len(list) != 1 {
 		t.Errorf("after a restart: %v", list)
 	}
+}
+
+// panickingRows panics in every read of a row, once it is broken.
+type panickingRows struct {
+	store.Store
+	broken atomic.Bool
+}
+
+func (s *panickingRows) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	if s.broken.Load() && strings.HasPrefix(key, store.UserPrefix) {
+		panic("a bug")
+	}
+	return s.Store.Row(ctx, p, key)
+}
+
+func TestAPanicInAListOfLinksReachesTheCaller(t *testing.T) {
+	st := &panickingRows{Store: mem.New()}
+	first := open(t, st)
+	_, err := first.Names.Claim(t.Context(), visitor(1, "Bob"))
+	must(t, err)
+	_, err = first.Roles.Set(t.Context(), board.RoleRequest{Name: "Bob", Role: board.RoleModerator, Existing: true})
+	must(t, err)
+
+	restarted := open(t, st)
+	st.broken.Store(true)
+	defer func() {
+		if recover() == nil {
+			t.Error("the panic was hidden")
+		}
+	}()
+	restarted.Roles.Moderators(t.Context())
 }
