@@ -101,7 +101,7 @@ func (r *run) killOnce(ctx context.Context) error {
 	return r.awaitReaders(ctx, afterKill, killedAt)
 }
 
-// repeatAfterKill sends a request. If that fails and has overlapped the killed node's downtime, it waits for the node,
+// repeatAfterKill sends a request. If the request fails and the killed node was down meanwhile, it waits for the node,
 // and sends the request once more. The moderator needs this, because the admin port is not behind the balancer.
 func (r *run) repeatAfterKill(ctx context.Context, send func() error) error {
 	sentAt := time.Now()
@@ -117,7 +117,7 @@ func (r *run) repeatAfterKill(ctx context.Context, send func() error) error {
 	return send()
 }
 
-// wasDownSince reports whether the killed node has been down at any moment from a time until now.
+// wasDownSince reports whether the killed node has been down at any moment since the given time.
 func (r *run) wasDownSince(since time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -16,7 +16,7 @@ func TestOnlyARequestThatTheKillInterruptsIsRepeated(t *testing.T) {
 		results   []error // of each expected attempt
 	}{
 		{"fails before the kill", time.Second, []error{io.EOF}},
-		{"fails through the kill", 7 * time.Second, []error{io.EOF, nil}},
+		{"fails because of the kill", 7 * time.Second, []error{io.EOF, nil}},
 		{"is sent while the node is down", 12 * time.Second, []error{io.EOF, nil}},
 		{"fails twice", 7 * time.Second, []error{io.EOF, io.ErrClosedPipe}},
 		{"succeeds despite the kill", 7 * time.Second, []error{nil}},
