@@ -3,7 +3,6 @@ package past
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -12,23 +11,33 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
-const settledAfterMs = 600_000
+const (
+	// settledAfterMs is how long a shard must be idle before it is assumed to have no older commit in flight.
+	settledAfterMs = 600_000
+	// watermarkMaxAge is how long a watermark is used for times after the board's newest commit.
+	// Only the node's clock says that those times have passed, and that clock may be ahead.
+	watermarkMaxAge = 2 * checkpointInterval
+)
 
 // watermark says which part of the past can no longer change. Boards of that part need no reads of new commits.
 type watermark struct {
 	settledBeforeMs int64     // every earlier placement is in its block's journal
-	foundAtMs       int64     // by the wall clock
-	foundAt         time.Time // by the monotonic clock
+	newestCommitMs  int64     // the time of the newest commit of any shard
+	foundAtMs       int64     // when the watermark was found, by the wall clock
+	foundAt         time.Time // the same moment, by the monotonic clock
 }
 
 // nothingSettled is the watermark that includes no time.
 var nothingSettled = watermark{}
 
-// includes reports whether a time is settled. A watermark relies on the node's wall clock.
-// So if that clock has been set back since, the watermark moves back by as much.
+// includes reports whether a time is settled.
+// If the wall clock was set back after the watermark was found, the watermark moves back by the same amount.
 func (w watermark) includes(atMs int64, now time.Time) bool {
-	expectedNowMs := w.foundAtMs + time.Since(w.foundAt).Milliseconds()
+	age := time.Since(w.foundAt)
+	if atMs > w.newestCommitMs && age >= watermarkMaxAge {
+		return false
+	}
+	expectedNowMs := w.foundAtMs + age.Milliseconds()
 	setBackMs := max(0, expectedNowMs-now.UnixMilli())
 	return atMs < w.settledBeforeMs-setBackMs
 }
@@ -48,37 +57,47 @@ func (p *Past) watermarkFor(ctx context.Context, atMs int64) (watermark, error) 
 	if last := p.lastWatermark(); last.includes(atMs, now) {
 		return last, nil
 	}
-	found := watermark{foundAtMs: now.UnixMilli(), foundAt: time.Now()}
-	byShard := make([]int64, board.Shards)
-	// Reading a head may wait for a commit. So use sharedReaders with any store, also the embedded one.
-	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) (err error) {
-		byShard[shard], err = shardSettledBeforeMs(ctx, p.store, shard, now)
-		return err
-	})
+	nowMs := now.UnixMilli()
+	// The present is never settled, even if all shards' clocks are ahead.
+	// The worker asks for the present, so it always reads the new commits.
+	found := watermark{settledBeforeMs: nowMs, foundAtMs: nowMs, foundAt: time.Now()}
+	states, err := readShardStates(ctx, p.store)
 	if err != nil {
 		return nothingSettled, err
 	}
-	// The present is never settled, even if all shards' clocks are ahead. So the worker always reads the new commits.
-	found.settledBeforeMs = min(slices.Min(byShard), found.foundAtMs)
+	for _, state := range states {
+		found.settledBeforeMs = min(found.settledBeforeMs, shardSettledBeforeMs(state, nowMs))
+		found.newestCommitMs = max(found.newestCommitMs, state.LastAtMs)
+	}
 	p.watermark.Store(&found)
 	return found, nil
+}
+
+// readShardStates returns the state of every shard.
+func readShardStates(ctx context.Context, st history.Reader) ([]store.ShardState, error) {
+	states := make([]store.ShardState, board.Shards)
+	// Reading a head may wait for a commit. So use sharedReaders with any store, also the embedded one.
+	err := worker.InParallel(sharedReaders, board.Shards, func(shard int) error {
+		head, err := st.Head(ctx, store.Shard(shard))
+		if err != nil {
+			return err
+		}
+		states[shard], err = store.DecodeShardState(shard, head.State)
+		if err != nil {
+			return fmt.Errorf("%v: %w", store.Shard(shard), err)
+		}
+		return nil
+	})
+	return states, err
 }
 
 // shardSettledBeforeMs returns a time before which all placements of a shard are in the blocks' journals.
 // That is the time of its last commit, or settledAfterMs ago if that is later.
 // It is never later than the oldest placement in its outbox.
-func shardSettledBeforeMs(ctx context.Context, st history.Reader, shard int, now time.Time) (int64, error) {
-	head, err := st.Head(ctx, store.Shard(shard))
-	if err != nil {
-		return 0, err
-	}
-	state, err := store.DecodeShardState(shard, head.State)
-	if err != nil {
-		return 0, fmt.Errorf("%v: %w", store.Shard(shard), err)
-	}
-	beforeMs := max(state.LastAtMs, now.UnixMilli()-settledAfterMs)
+func shardSettledBeforeMs(state store.ShardState, nowMs int64) int64 {
+	beforeMs := max(state.LastAtMs, nowMs-settledAfterMs)
 	for i := range state.Outbox {
 		beforeMs = min(beforeMs, state.Outbox[i].AtMs)
 	}
-	return beforeMs, nil
+	return beforeMs
 }

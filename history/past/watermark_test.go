@@ -34,6 +34,10 @@ func TestASettledTimeStaysSettled(t *testing.T) {
 		e.Paint("ann", board.Point{X: stage.X, Y: stage.Y}, 3)
 		past := startNode(e, 100, "")
 		past.now = time.Now
+		state := store.ShardState{LastAtMs: e.NowMs}
+		must(st.Commit(t.Context(), &store.Commit{
+			Partition: store.Shard(7), Head: store.Head{Version: 1, Attempt: 1, State: state.AppendTo(nil)},
+		}))
 		must(publicAt(t.Context(), past, e.NowMs))
 
 		time.Sleep(time.Hour)
@@ -44,21 +48,29 @@ func TestASettledTimeStaysSettled(t *testing.T) {
 	})
 }
 
-func TestACorrectedClockUnsettlesRecentTimes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		e := historytest.NewEvent(t, mem.New())
-		tile := board.Point{X: stage.X, Y: stage.Y}
-		e.Paint("ann", tile, 3)
-		past := startNode(e, 100, "")
-		ahead := time.Hour
-		past.now = func() time.Time { return time.UnixMilli(e.NowMs).Add(ahead) }
-		must(publicAt(t.Context(), past, e.NowMs))
+// An edge has no worker that would read the new commits anyway.
+func TestAClockThatIsAheadHidesNoPlacementForLong(t *testing.T) {
+	for name, c := range map[string]struct{ wait, stillAhead time.Duration }{
+		"the clock is corrected": {0, 0},
+		"the clock stays ahead":  {watermarkMaxAge, time.Hour},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			e := historytest.NewEvent(t, mem.New())
+			tile := board.Point{X: stage.X, Y: stage.Y}
+			e.Paint("ann", tile, 3)
+			past := startNode(e, 100, "")
+			ahead := time.Hour
+			past.now = func() time.Time { return time.UnixMilli(e.NowMs).Add(ahead) }
+			must(publicAt(t.Context(), past, e.NowMs))
 
-		ahead = 0
-		e.Paint("bob", tile, 4)
-		got := must(publicAt(t.Context(), past, e.NowMs))
-		if want := historytest.ReplayOf(e.Public(), e.NowMs); got.Settled || !slices.Equal(stageOf(got), want) {
-			t.Errorf("got %v, settled: %v; want %v, not settled", stageOf(got), got.Settled, want)
-		}
-	})
+			time.Sleep(c.wait)
+			e.NowMs += c.wait.Milliseconds()
+			ahead = c.stillAhead
+			e.Paint("bob", tile, 4)
+			got := stageOf(must(publicAt(t.Context(), past, e.NowMs)))
+			if want := historytest.ReplayOf(e.Public(), e.NowMs); !slices.Equal(got, want) {
+				t.Errorf("%s: got %v, want %v", name, got, want)
+			}
+		})
+	}
 }
