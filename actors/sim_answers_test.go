@@ -70,7 +70,9 @@ func (k *checker) isRetryOfAccepted(r *simRequest, nonce uint64) bool {
 	case r.turn != 0 && len(k.w.nodes) == 1:
 		return true
 	}
-	return k.earlyCopies[earlyCopy{k.w.running, nonce}] == 0 && k.shard(r.user.Shard()).rows[r.user].Nonce == nonce
+	// Compare turns and not nonces, because a late copy without a turn may have taken a later turn.
+	placedAgain := k.shard(r.user.Shard()).rows[r.user].Turn > r.acceptedTurn
+	return k.earlyCopies[earlyCopy{k.w.running, nonce}] == 0 && !placedAgain
 }
 
 // jobReads checks that a job reads the board only after the placements that earlier settings allowed are on it. Otherwise a clear would leave

@@ -31,6 +31,8 @@ type simRequest struct {
 	at       board.Point
 	colour   board.Colour
 	accepted bool
+
+	acceptedTurn uint64 // the turn in the first answer "accepted"
 }
 
 // simHTTP marks sessions that stand for a waiting HTTP request: nobody reads the answer.
@@ -152,8 +154,9 @@ func (c *simClient) endRequest() {
 func (c *simClient) answered(o *board.PlaceOutcome) {
 	c.turn = max(c.turn, o.NextTurn)
 	if o.Verdict == board.VerdictAccepted {
-		if r := c.w.check.requests[o.Nonce]; r != nil {
+		if r := c.w.check.requests[o.Nonce]; r != nil && !r.accepted {
 			r.accepted = true
+			r.acceptedTurn = o.Turn
 		}
 	}
 	if c.current == nil || c.current.nonce != o.Nonce {
