@@ -48,7 +48,7 @@ func TestASettledTimeStaysSettled(t *testing.T) {
 	})
 }
 
-// An edge has no worker that would read the new commits anyway.
+// An edge runs no worker, so only its queries read new commits.
 func TestAClockThatIsAheadHidesNoPlacementForLong(t *testing.T) {
 	for name, c := range map[string]struct{ wait, stillAhead time.Duration }{
 		"the clock is corrected": {0, 0},
