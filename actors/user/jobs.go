@@ -54,8 +54,8 @@ type StartJob struct {
 	Reply func(board.Job, error) // must not block
 }
 
-// GetJobs asks for the jobs, the newest first. From: the admin API.
-type GetJobs struct{ Reply func([]board.Job) }
+// GetJobs asks for the jobs, the newest first. From: the admin API. Reply gets an error if the ops shard cannot load.
+type GetJobs struct{ Reply func([]board.Job, error) }
 
 // ChunkRead contains a chunk's tiles as the node's feed has them. From: the feed.
 type ChunkRead struct {

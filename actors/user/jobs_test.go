@@ -33,6 +33,7 @@ type opsFixture struct {
 	plans             int // how many were requested
 	stopAt            int // crash after this many commits; 0: never
 	answers           []error
+	listErr           error // of the last GetJobs
 	jobs              []board.Job
 }
 
@@ -144,7 +145,7 @@ func (f *opsFixture) start(rect board.Rect) {
 }
 
 func (f *opsFixture) list() []board.Job {
-	f.run(f.shard.Receive(f.nowMs, GetJobs{Reply: func(jobs []board.Job) { f.jobs = jobs }}))
+	f.run(f.shard.Receive(f.nowMs, GetJobs{Reply: func(jobs []board.Job, err error) { f.jobs, f.listErr = jobs, err }}))
 	return f.jobs
 }
 
@@ -383,6 +384,22 @@ func TestJobRequestsWaitForTheLoad(t *testing.T) {
 	f.run(f.shard.Receive(f.nowMs+jobRequestWaitMs, ShardTick{}))
 	if len(f.answers) != jobsActiveMax+1 || slices.Contains(f.answers, nil) {
 		t.Errorf("answers %v after the wait, want an error for each request", f.answers)
+	}
+}
+
+// An empty list would tell a host that a running clear has ended, and would let the next event begin.
+func TestJobsAreNotListedBeforeTheLoad(t *testing.T) {
+	f := newOpsFixture(t)
+	f.start(clearRect)
+	load := slices.Clone(f.shard.ProcessResumed(f.nowMs))
+	f.list()
+	f.run(f.shard.Receive(f.nowMs+jobRequestWaitMs, ShardTick{}))
+	if f.listErr == nil {
+		t.Errorf("got the jobs %v while the shard loads, want an error", f.jobs)
+	}
+	f.run(load)
+	if jobs := f.list(); len(jobs) != 1 || f.listErr != nil {
+		t.Errorf("got %d jobs and the error %v after the load, want 1 job", len(jobs), f.listErr)
 	}
 }
 

@@ -1,6 +1,7 @@
 package user
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -71,7 +72,7 @@ type jobRequest struct {
 }
 
 // answerJobRequests handles the operators' requests once the shard is loaded. A request stops waiting for the load
-// after jobRequestWaitMs, or if too many requests wait. StartJob then fails, and GetJobs gets an empty list.
+// after jobRequestWaitMs, or if too many requests wait. The request then fails.
 func (s *Shard) answerJobRequests(wallMs int64) {
 	for len(s.jobRequests) > 0 {
 		first := s.jobRequests[0]
@@ -83,9 +84,18 @@ func (s *Shard) answerJobRequests(wallMs int64) {
 		if m, ok := first.message.(StartJob); ok {
 			s.jobs.start(s, m)
 		} else {
-			first.message.(GetJobs).Reply(s.jobs.list())
+			s.answerGetJobs(first.message.(GetJobs))
 		}
 	}
+}
+
+// answerGetJobs lists the jobs. Before the load it fails, because an empty list would say that no job is running.
+func (s *Shard) answerGetJobs(m GetJobs) {
+	if !s.loaded {
+		m.Reply(nil, errors.New("actors: list jobs: the ops shard is not loaded"))
+		return
+	}
+	m.Reply(s.jobs.list(), nil)
 }
 
 // rowRequest is a request of a user actor for its row.

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -113,9 +114,11 @@ func (o *Operator) Jobs(ctx context.Context) ([]board.Job, error) {
 	if err := o.node.CheckOwner(); err != nil { // this node is an edge that cannot reach its owner
 		return nil, err
 	}
-	return node.Ask(ctx, func(reply func([]board.Job)) {
-		o.router.ToShard(board.OpsShard, user.GetJobs{Reply: reply})
+	answer, err := node.Ask(ctx, func(reply func(result[[]board.Job])) {
+		onListed := func(jobs []board.Job, err error) { reply(result[[]board.Job]{jobs, err}) }
+		o.router.ToShard(board.OpsShard, user.GetJobs{Reply: onListed})
 	})
+	return answer.value, cmp.Or(err, answer.err)
 }
 
 // ClipToExtent returns the part of a rectangle that lies within the board's extent. The extent is the board plus the

@@ -59,15 +59,17 @@ func NewOperator(
 // error if the node is unfit to store changes, as with a wrong clock (CheckWrite).
 func (o *Operator) checkWrite() error { return cmp.Or(o.node.CheckOwner(), o.health.CheckWrite()) }
 
+// result is an actor's answer to a request that can fail.
+type result[T any] struct {
+	value T
+	err   error
+}
+
 // askForChange asks an actor for a change, and waits for the answer. The function send must put reply into a message,
 // and send that message. If ctx ends first, the change may still happen, so the error wraps board.ErrUnknown.
 func askForChange[T any](ctx context.Context, send func(reply func(T, error))) (T, error) {
-	type result struct {
-		value T
-		err   error
-	}
-	r, err := node.Ask(ctx, func(reply func(result)) {
-		send(func(value T, err error) { reply(result{value, err}) })
+	r, err := node.Ask(ctx, func(reply func(result[T])) {
+		send(func(value T, err error) { reply(result[T]{value, err}) })
 	})
 	if err != nil {
 		return r.value, unknownOutcome(err)

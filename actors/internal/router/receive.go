@@ -131,7 +131,7 @@ func (r *Router) receiveJobRequest(m envelope.JobRequest) {
 	case !r.OwnsShard(board.OpsShard):
 		reply(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
-		r.node.Env.Send(opsShard, user.GetJobs{Reply: func(jobs []board.Job) { reply(jobs, nil) }})
+		r.node.Env.Send(opsShard, user.GetJobs{Reply: reply})
 	default:
 		onStarted := func(job board.Job, err error) { reply([]board.Job{job}, err) }
 		r.node.Env.Send(opsShard, user.StartJob{Job: m.Job, Reply: onStarted})

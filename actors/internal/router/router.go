@@ -164,11 +164,7 @@ func (r *Router) prepareForRemote(message any) any {
 		}
 		return envelope.JobRequest{Job: m.Job, To: r.addExpiringWaiter(waiter{jobs: onReply})}
 	case user.GetJobs:
-		onReply := func(reply envelope.JobsReply) {
-			if reply.Err() == nil { // m.Reply takes no error, so after an error the caller times out
-				m.Reply(reply.Jobs)
-			}
-		}
+		onReply := func(reply envelope.JobsReply) { m.Reply(reply.Jobs, reply.Err()) }
 		return envelope.JobRequest{List: true, To: r.addExpiringWaiter(waiter{jobs: onReply})}
 	}
 	return message
