@@ -67,7 +67,7 @@ func keepProtections(
 	if err := k.keepAttachments(ctx); err != nil {
 		return fmt.Errorf("keep the attachments of the settings: %w", err)
 	}
-	err = k.forEachNewerBoard(ctx, k.keepBans, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
+	err = k.forEachNewerBoard(ctx, k.checkMeta, k.keepBans, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
 	if err != nil {
 		return err
 	}

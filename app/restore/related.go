@@ -8,6 +8,16 @@ import (
 
 // This file says how a newer board is related to the target.
 
+// checkMeta reports a loss if a newer board's metadata is unreadable. Without the metadata, isSameBoard and isRelated
+// may take the newer board for a different board, and the restore then keeps fewer protections. checkMeta never fails.
+func (k *keeper) checkMeta(ctx context.Context, from newerBoard) error {
+	if _, err := from.Meta(ctx); err != nil {
+		k.report.addLossf("The restore cannot tell whether the backup belongs to %v: %v. "+
+			"Newer settings and rollbacks may be missing, so check them.", from, err)
+	}
+	return nil
+}
+
 // isSameBoard reports whether a newer board and the target are states of the same board.
 // The time of creation identifies a board: a restore preserves that time, and a reset changes it.
 func (k *keeper) isSameBoard(ctx context.Context, from newerBoard) bool {

@@ -2,6 +2,7 @@ package restore
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -230,6 +231,31 @@ func TestRestoreOverADamagedBoard(t *testing.T) {
 	wantBanned(t, st, map[string]bool{"eve": true})
 	if len(result.Lost) != 1 || !strings.Contains(result.Lost[0], "cannot read the replaced board") {
 		t.Errorf("got %q, want the damaged board", result.Lost)
+	}
+}
+
+// corruptMeta is a board whose metadata is unreadable.
+type corruptMeta struct{ store.Store }
+
+func (corruptMeta) Meta(context.Context) (store.Meta, error) { return store.Meta{}, store.ErrCorrupt }
+
+// Such a board counts as a different board, so its curtain is not kept. The operator must hear of that.
+func TestRestoreWarnsIfItCannotIdentifyTheReplacedBoard(t *testing.T) {
+	replaced := opened(t, newDataDir(t, func(st *pebble.Store) { addVersions(t, st, turnOn[Curtain]) }))
+	keepFrom := func(from store.Store) (hasCurtain bool, lost []string) {
+		target := opened(t, newDataDir(t, nothing))
+		var report Report
+		must(t, keepProtections(t.Context(), target, []newerBoard{{Store: from, isReplaced: true}}, &report, quiet))
+		settings, err := newestSettings(t.Context(), target)
+		must(t, err)
+		return settings.Curtain, report.Lost
+	}
+	if hasCurtain, lost := keepFrom(replaced); !hasCurtain || len(lost) > 0 {
+		t.Errorf("from a healthy board: got the curtain %v and the losses %q, want the curtain and no loss", hasCurtain, lost)
+	}
+	_, lost := keepFrom(corruptMeta{replaced})
+	if len(lost) != 1 || !strings.Contains(lost[0], "cannot tell whether the backup belongs to the replaced board") {
+		t.Errorf("got the losses %q, want one about the replaced board", lost)
 	}
 }
 
