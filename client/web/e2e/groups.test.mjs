@@ -4,8 +4,12 @@ import assert from "node:assert/strict";
 import {
   checkDesk, confirmStep, entry, openWithRole, press, pressUnderMore, section, tab, waitVisible,
 } from "./desk.mjs";
-import { adminApi, api, check, DESKTOP, goTo, ignoreFaults, open, placeAs, sendAs, settings, shot, suite, tokenOf, tokens, until, WAIT, waitLive } from "./harness.mjs";
+import {
+  adminApi, api, check, DESKTOP, followLink, goTo, ignoreFaults, open, placeAs, sendAs, settings, shot, suite, tokenOf, tokens, until,
+  WAIT, waitDelivered, waitLive,
+} from "./harness.mjs";
 import { checkPanel, CLIPBOARD, fromMenu, photo, pixelArt, TOUCH, waitExactText } from "./panels.mjs";
+import { injectScript, workerOf } from "./picture.mjs";
 
 const RED = 5;
 let editor, follower, visitor, id;
@@ -312,4 +316,53 @@ check("a link that is too long for a chat says so, and leads to a group's short 
   await share("Noon", 20);
   assert.equal(await page.locator("#long-link-group").count(), 0, "groups are off");
   ignoreFaults(/403/); // the other pages may still ask for their groups
+});
+
+/** For injectScript: while self.held_ is a list, new settings wait in that list. self.groupsPassed_ tells of a message about groups. */
+function letGroupsPassSettings() {
+  const [SETTINGS_CHANGED, GROUPS] = [0x87, 0x8b];
+  self.held_ = null;
+  self.WebSocket = class extends WebSocket {
+    set onmessage(deliver) {
+      super.onmessage = (e) => {
+        const [type] = new Uint8Array(e.data);
+        if (type === GROUPS) self.groupsPassed_ = true;
+        if (type === SETTINGS_CHANGED && self.held_ !== null) self.held_.push(() => deliver(e));
+        else deliver(e);
+      };
+    }
+  };
+}
+
+/** Changes the settings. The page gets them only after the node's message about groups. */
+async function changeSettingsLate(page, patch) {
+  const worker = workerOf(page);
+  await worker.evaluate(() => void Object.assign(self, { held_: [], groupsPassed_: false }));
+  await settings(patch);
+  await until(() => worker.evaluate(() => self.groupsPassed_));
+  await worker.evaluate(() => {
+    const held = self.held_;
+    self.held_ = null;
+    for (const deliver of held) deliver();
+  });
+}
+
+check("a follower hears that groups are off, and gets the group back, even if the settings arrive late", async () => {
+  await settings({ groups_off: false });
+  const { following } = await sendAs(tokens.get("Dora"), "GET", "me/group");
+  const page = suite.pages.late = await open(DESKTOP, "Eve", (p) => injectScript(p, letGroupsPassSettings));
+  await sendAs(tokens.get("Eve"), "PUT", "me/group", { group: following });
+  await waitExactText(page, "#template-group", /Sunsets/);
+  const loner = suite.pages.loner = await open(DESKTOP, "");
+  await followLink(loner, `#${new URLSearchParams({ template: await pixelArt(loner, "rr"), title: "Dash" })}`);
+  await waitExactText(loner, "#template-list strong", "Dash");
+
+  await Promise.all([waitExactText(page, ".toast", /turned groups off/), changeSettingsLate(page, { groups_off: true })]);
+  await page.waitForSelector("#template-group", { state: "hidden", ...WAIT });
+  await waitDelivered(loner);
+  assert.equal(await loner.getByText(/turned groups off/).count(), 0, "a player without a group is not told");
+
+  await changeSettingsLate(page, { groups_off: false });
+  await waitExactText(page, "#template-group", /Sunsets/);
+  ignoreFaults(/403/); // a page may ask for its group before it learns that groups are off
 });

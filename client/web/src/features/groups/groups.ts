@@ -59,12 +59,16 @@ export class Groups {
   #choosing: Promise<unknown> = Promise.resolve(); // see #choose
   #alerted: Entry["shared"]; // the template of the last alert
   #epoch: string;
+  #announcement: Announcement | null = null; // the node's last message
+  #wasOff: boolean; // the value of `off` that #applySwitch saw last
+  #hasShownGroups = false;
 
   constructor(page: PageParts, list: TemplateList, host: GroupsHost) {
     this.#page = page;
     this.#list = list;
     this.#host = host;
     this.#epoch = JSON.stringify(page.session.epoch);
+    this.#wasOff = this.off;
     this.tracker.onChange = () => this.update();
     this.tracker.onGone = (name) => {
       removeFromAddress();
@@ -89,7 +93,8 @@ export class Groups {
     const epoch = JSON.stringify(this.#page.session.epoch);
     if (epoch !== this.#epoch && this.#epoch !== "null") this.tracker.drop(); // a restored board has older versions
     this.#epoch = epoch;
-    this.tracker.announce(m);
+    this.#announcement = m;
+    if (!this.off) this.tracker.announce(m);
   }
 
   announceEdits(groups: readonly GroupVersion[]): void {
@@ -99,16 +104,29 @@ export class Groups {
   /** Brings the list and the offer up to date with the groups and the settings. */
   update(): void {
     const { tracker } = this;
-    if (this.off && tracker.all.length > 0) {
-      tracker.drop();
-      this.#host.report(t("group.off"));
-    }
+    this.#hasShownGroups ||= tracker.all.length > 0;
+    this.#applySwitch();
     const entries = this.#entries.update(tracker.all.filter(({ record }) => !this.isHidden(record.id)), this.user, this.#list.settings.palette);
     this.#list.setShared(entries);
     this.#page.session.setReserving?.(entries.length > 0); // a page that was opened before an upgrade lacks it
     this.#updateOffer();
     if (!this.follows(this.#alerted?.group.id)) document.getElementById("group-alert")?.remove();
     this.onChange();
+  }
+
+  /**
+   * Drops the groups when the host turns groups off, and brings them back when the host turns groups on.
+   * The node's message about groups can arrive before the new settings. So the groups may be gone already, or the message may be waiting.
+   */
+  #applySwitch(): void {
+    if (this.off === this.#wasOff) return;
+    this.#wasOff = this.off;
+    if (this.off) {
+      this.tracker.drop();
+      if (this.#hasShownGroups) this.#host.report(t("group.off"));
+    } else if (this.#announcement !== null) {
+      this.tracker.announce(this.#announcement);
+    }
   }
 
   /** Shows the offer to follow the linked group, until the player follows it. */
