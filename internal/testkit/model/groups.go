@@ -175,12 +175,20 @@ func (g *game) foundGroup() {
 
 // changeGroup sends the request for a change, and adds the change to the model unless it must be refused.
 func (g *game) changeGroup(c groupChange, allowed bool, method, path string, body any) {
-	who, token, base := "the staff", g.admin.Token, g.admin.URL+"/admin/v1"
+	who := "the staff"
 	if c.by != nil {
-		who, token, base, allowed = c.by.name, c.by.token, g.url+"/api/v1", allowed && !g.banned(c.by)
+		who = c.by.name
+		allowed = allowed && !g.banned(c.by)
+	}
+	// Each attempt looks up the address, because an edge has a new address after a crash.
+	request := func() ([]byte, error) {
+		if c.by == nil {
+			return g.call(g.admin.Token, method, g.admin.URL+"/admin/v1"+path, body)
+		}
+		return g.call(c.by.token, method, g.url+"/api/v1"+path, body)
 	}
 	g.tell("%s %s %s %s %s", who, c.verb, g.groupAt(c.group, forever).name, c.template, c.text)
-	if _, done := send(g, allowed, func() ([]byte, error) { return g.call(token, method, base+path, body) }); done {
+	if _, done := send(g, allowed, request); done {
 		c.at = g.now
 		g.groupChanges = append(g.groupChanges, c)
 		if c.by == nil {
