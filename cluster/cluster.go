@@ -50,7 +50,8 @@ type Cluster struct {
 	client   *Client // for the member that Call has called last
 
 	mu             sync.Mutex               // guards the fields below
-	others         map[string]Member        // copies of memberlist's live members, by name
+	others         map[string]Member        // copies of memberlist's members, by name
+	declaredDead   map[string]time.Time     // when gossip declared one of the others dead; see refutationWait
 	knownAddresses map[string]addressRecord // gossip addresses of members and of former ones
 	probing        map[string]bool          // members that probeMember is checking
 }
@@ -64,6 +65,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	c := &Cluster{
 		config: config, metrics: newMetrics(config.Metrics), membersChanged: make(chan struct{}, 1),
 		knownAddresses: map[string]addressRecord{}, others: map[string]Member{}, probing: map[string]bool{}, handlers: map[string]Handler{},
+		declaredDead: map[string]time.Time{},
 	}
 	maps.Copy(c.handlers, config.Calls)
 	c.dropLogs, c.refusalLogs = rateLimitedLogs(dropReasons), rateLimitedLogs(refusalStages)
@@ -193,6 +195,7 @@ func (c *Cluster) updateView() {
 	own := c.ownMeta()
 	members := []Member{{Address: c.address, Gossip: c.gossip, Incarnation: own.Incarnation, State: own.State, Version: own.Version, Level: own.Level}}
 	c.mu.Lock()
+	c.removeDead()
 	for _, m := range c.others {
 		if !m.gone {
 			members = append(members, m)
@@ -234,25 +237,6 @@ func (c *Cluster) reportView(old, v *View) {
 	}
 	c.config.Logger.Info("members changed", "view", v.Number,
 		"serving", counts[Serving], "joining", counts[Joining], "draining", counts[Draining], Isolated.String(), counts[Isolated], "edges", counts[Edge])
-}
-
-// detectPauses notices that the process did not run for a while, because it was stopped or its machine was suspended or overloaded.
-func (c *Cluster) detectPauses() {
-	last := time.Now()
-	for c.sleep(pauseTick) {
-		now := time.Now()
-		// The monotonic clock stands still while a machine is suspended, the wall clock does not.
-		gap := max(now.Sub(last), now.Round(0).Sub(last.Round(0))) - pauseTick
-		last = now
-		if gap < pauseMin {
-			continue
-		}
-		c.metrics.pauses.Inc()
-		c.config.Logger.Warn("this process was paused", "for", gap.Round(time.Millisecond))
-		if c.config.Paused != nil {
-			c.config.Paused(gap)
-		}
-	}
 }
 
 func (c *Cluster) ownMeta() meta {

@@ -63,8 +63,9 @@ type Config struct {
 	Calls map[string]Handler
 	// Changed is called with every new view, one at a time. It may be nil.
 	Changed func(*View)
-	// Paused is called after the process did not run for the given time. It may be nil.
-	Paused func(gap time.Duration)
+	// Paused is called after the process stood still for so long that other members may have taken over its keys.
+	// It may be nil.
+	Paused func()
 }
 
 // Resolver finds the addresses of a host. *net.Resolver is one.
@@ -79,8 +80,6 @@ const (
 	joinMax           = 64                     // addresses to join
 	joinTimeout       = 2 * time.Second        // for joining one address
 	leaveTimeout      = 2 * time.Second        // for announcing a leave or a new state
-	pauseTick         = 100 * time.Millisecond // how often the process checks whether it was paused
-	pauseMin          = time.Second            // the shortest gap between two checks that counts as a pause
 	gossipEvery       = 50 * time.Millisecond  // between rounds of gossip
 	viewEvery         = 2 * time.Second        // how often the view is rebuilt without an event
 	knownAddressesMax = 64                     // gossip addresses of members and former ones that are remembered
@@ -103,7 +102,7 @@ const (
 func DefaultConfig() Config {
 	return Config{
 		GossipListen: "127.0.0.1:7946", RemoteListen: "127.0.0.1:7947",
-		ProbeInterval: 300 * time.Millisecond, ProbeTimeout: 200 * time.Millisecond, SuspicionMult: 3,
+		ProbeInterval: 500 * time.Millisecond, ProbeTimeout: 350 * time.Millisecond, SuspicionMult: 8,
 		RejoinEvery: 2 * time.Second, BatchFrom: 1000, PacketEvery: 15 * time.Millisecond, PeerBytesMax: 8 << 20,
 	}
 }

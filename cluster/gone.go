@@ -8,8 +8,8 @@ import (
 	"github.com/placed-board/placed/internal/neterr"
 )
 
-// When a process dies, its machine refuses new connections. So a refused connection reveals a dead process at once, while gossip needs more
-// than a second. A paused process and one behind a broken network do not refuse connections; gossip finds those.
+// When a process dies, its machine refuses new connections. So a refused connection reveals a dead process at once, while gossip needs
+// several seconds. A paused process and one behind a broken network do not refuse connections; gossip finds those.
 const (
 	goneTries       = 2                      // refused connections in a row after which a process counts as gone
 	gonePause       = 20 * time.Millisecond  // between them

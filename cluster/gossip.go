@@ -41,7 +41,9 @@ func (c *Cluster) startGossip() error {
 	m.EnableCompression = false // gossip packets are too small to gain from it. Members read both forms
 	m.GossipInterval = gossipEvery
 	m.SuspicionMult = c.config.SuspicionMult
-	m.SuspicionMaxTimeoutMult = 2
+	// memberlist can stretch both times when probes fail. Fixed times give silence one limit, which I10 and I11 state.
+	m.SuspicionMaxTimeoutMult = 1
+	m.AwarenessMaxMultiplier = 1
 	m.TCPTimeout = joinTimeout
 	m.GossipToTheDeadTime = gossipToDeadFor
 	m.DeadNodeReclaimTime = reclaimAfter

@@ -7,13 +7,19 @@ import (
 
 // sendHeartbeats sends heartbeats to every member over the message connections, and evaluates those that arrive.
 func (c *Cluster) sendHeartbeats() {
+	badRounds := 0 // for how many rounds in a row this node has reached too few members
 	for c.sleep(heartbeatEvery) {
 		v := c.View()
 		c.linksMu.Lock()
 		now := time.Now()
 		faults := c.links.faults(now)
-		isolated := c.soleOwner() == "" && c.links.isolated(now, v)
+		if c.soleOwner() == "" && c.links.isolated(now, v) {
+			badRounds++
+		} else {
+			badRounds = 0
+		}
 		c.linksMu.Unlock()
+		isolated := badRounds > isolationRounds
 		c.reroute()
 		heartbeat := appendFaults(nil, faults)
 		for i := range v.Members {

@@ -168,6 +168,7 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 	address := n.Address()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	delete(c.declaredDead, n.Name)
 	before := c.others[n.Name]
 	c.others[n.Name] = Member{
 		Address: n.Name, Gossip: address, Incarnation: m.Incarnation, State: m.State, Version: m.Version, Level: m.Level,
@@ -181,15 +182,35 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 	}
 }
 
-// removeMember removes a member. memberlist reports members that left and members that died in the same way, so a member counts
-// as having left if its last state was Draining.
+// refutationWait is how long a member stays in the view after gossip has declared it dead. A running member refutes
+// that claim at once. The claim is often wrong if it comes from a node that has just stood still or lost its network.
+const refutationWait = 1500 * time.Millisecond
+
+// removeMember removes a member that has left, or starts the refutationWait of a dead member. memberlist reports both
+// in the same way, so a member counts as having left if its last state was Draining.
 func (c *Cluster) removeMember(n *memberlist.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	left := c.others[n.Name].State == Draining
 	if _, known := c.knownAddresses[n.Address()]; known {
-		c.knownAddresses[n.Address()] = addressRecord{removedAt: time.Now(), left: c.others[n.Name].State == Draining}
+		c.knownAddresses[n.Address()] = addressRecord{removedAt: time.Now(), left: left}
 	}
-	delete(c.others, n.Name)
+	if left {
+		delete(c.others, n.Name)
+		return
+	}
+	c.declaredDead[n.Name] = time.Now()
+	time.AfterFunc(refutationWait, c.requestViewUpdate)
+}
+
+// removeDead removes the members that have not refuted their death in time. The caller holds mu.
+func (c *Cluster) removeDead() {
+	for name, at := range c.declaredDead {
+		if time.Since(at) >= refutationWait {
+			delete(c.declaredDead, name)
+			delete(c.others, name)
+		}
+	}
 }
 
 // isIncompatible reports whether a join failed because a node of another board, protocol or owner answered.

@@ -155,7 +155,7 @@ func (c *Config) clusterConfig(n *Node) (config cluster.Config, err error) {
 			s.Member.ViewChanged()
 		}
 	}
-	config.Paused = func(time.Duration) {
+	config.Paused = func() {
 		if s := n.system.Load(); s != nil {
 			s.Member.ProcessResumed()
 		}

@@ -1,0 +1,39 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	pauseTick = 100 * time.Millisecond // how often the process checks whether it was paused
+	pauseMin  = time.Second            // the shortest gap between two checks that counts as a pause
+)
+
+// detectPauses notices that the process did not run for a while, because it was stopped or its machine was
+// suspended or overloaded.
+func (c *Cluster) detectPauses() {
+	last := time.Now()
+	for c.sleep(pauseTick) {
+		now := time.Now()
+		// The monotonic clock stands still while a machine is suspended, the wall clock does not.
+		gap := max(now.Sub(last), now.Round(0).Sub(last.Round(0))) - pauseTick
+		last = now
+		if gap < pauseMin {
+			continue
+		}
+		c.metrics.pauses.Inc()
+		c.config.Logger.Warn("this process was paused", "for", gap.Round(time.Millisecond))
+		if c.config.Paused != nil && c.mayHaveBeenDropped(gap) {
+			c.config.Paused()
+		}
+	}
+}
+
+// mayHaveBeenDropped reports whether a member may have taken this node for dead during a pause. A member of another
+// release may be less patient than this node: releases up to 0.6.0 wait for only about pauseMin.
+func (c *Cluster) mayHaveBeenDropped(pause time.Duration) bool {
+	suspicionTimeout := time.Duration(c.config.SuspicionMult) * c.config.ProbeInterval
+	runsOtherRelease := func(m Member) bool { return m.Version != c.ownMeta().Version }
+	return pause >= suspicionTimeout || slices.ContainsFunc(c.View().Members, runsOtherRelease)
+}
