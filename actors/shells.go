@@ -20,6 +20,7 @@ type shells struct {
 	node   *node.State
 	router *router.Router
 	store  *storeio.Calls
+	peers  *membership.Peers
 	health *membership.Health
 
 	crash            func(point string)          // Config.CrashPoint, never nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/placed-board/placed/actors/internal/membership"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
@@ -17,7 +18,7 @@ import (
 const (
 	// simContestedEvery makes every tenth seed a contested one.
 	simContestedEvery = 10
-	// simClockErrorMs is how far a delayed status may distort the reading of a clock. It is too little to move one of simSkewsMs across a limit
+	// simClockErrorMs is how far a delayed probe may distort the reading of a clock. It is too little to move one of simSkewsMs across a limit
 	// of the clock rule.
 	simClockErrorMs = 20
 )
@@ -57,10 +58,15 @@ func (n *simNode) knowsAllClocks() bool {
 	known := 0
 	for _, m := range n.sys.Operator.Cluster(context.Background()).Members {
 		trueSkewMs := n.w.byAddress(m.Address).skewMs - n.skewMs
-		if m.Heard && trueSkewMs-m.SkewMs <= simClockErrorMs {
+		if m.Heard && max(trueSkewMs-m.SkewMs, m.SkewMs-trueSkewMs) <= simClockErrorMs {
 			known++
 		}
 	}
+	n.sys.peers.Each(func(_ string, peer *membership.PeerStatus) {
+		if !peer.ClockMeasured() {
+			known = 0
+		}
+	})
 	return known >= 3 && known == len(n.w.nodes)
 }
 

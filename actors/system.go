@@ -109,6 +109,7 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 			node:             n,
 			router:           r,
 			store:            calls,
+			peers:            peers,
 			health:           health,
 			crash:            config.CrashPoint,
 			paceAboveViewers: config.PaceAboveViewers,

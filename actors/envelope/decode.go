@@ -67,6 +67,10 @@ func (d *decoder) message(kind messageKind) any {
 		return d.nodeStatus()
 	case kindWatcherShare:
 		return WatcherShare{Count: int(d.upTo(math.MaxInt32))}
+	case kindClockProbe:
+		return ClockProbe{SentMs: d.int()}
+	case kindClockReply:
+		return ClockReply{SentMs: d.int(), WallMs: d.int()}
 	case kindTileRequest:
 		return TileRequest{At: d.point(), To: d.sessionRef()}
 	case kindTileReply:

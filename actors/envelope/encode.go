@@ -48,6 +48,8 @@ const (
 	// kindPlaceTileWithFacts is kindPlaceTile, followed by player.Facts. Only nodes whose feature level is at least
 	// feature.PlayerFactsLevel can decode this kind.
 	kindPlaceTileWithFacts
+	kindClockProbe
+	kindClockReply
 )
 
 // Encode returns the envelope for a message. It panics if messages of this type never travel between nodes.
@@ -89,6 +91,13 @@ func Encode(message any) []byte {
 	case WatcherShare:
 		e.kind(kindWatcherShare)
 		e.count(m.Count)
+	case ClockProbe:
+		e.kind(kindClockProbe)
+		e.int(m.SentMs)
+	case ClockReply:
+		e.kind(kindClockReply)
+		e.int(m.SentMs)
+		e.int(m.WallMs)
 	case TileRequest:
 		e.kind(kindTileRequest)
 		e.point(m.At)

@@ -80,7 +80,9 @@ func envelopeCases() map[string]any {
 		"commits": RecentCommits{Commits: []store.BlockEntry{
 			{CommitRef: board.CommitRef{Block: 3, Version: 300}, Value: []byte("entry")},
 		}},
-		"watchers": WatcherShare{Count: 10_000_000},
+		"clock probe": ClockProbe{SentMs: 5000},
+		"clock reply": ClockReply{SentMs: 5000, WallMs: 1_700_000_000_000},
+		"watchers":    WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
 			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, PendingWithOldSettings: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
@@ -133,8 +135,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindPlaceTileWithFacts) {
-		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindPlaceTileWithFacts)
+	if len(cases) > 0 || len(kinds) != int(kindClockReply) {
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindClockReply)
 	}
 }
 

@@ -49,6 +49,17 @@ type NodeStatus struct {
 // logs a decoding error.
 type WatcherShare struct{ Count int }
 
+// ClockProbe asks a node for its time. Releases up to 0.6.0 cannot decode it. Answer: ClockReply.
+type ClockProbe struct {
+	SentMs int64 // the sender's monotonic clock
+}
+
+// ClockReply answers ClockProbe.
+type ClockReply struct {
+	SentMs int64 // copied from the probe
+	WallMs int64 // the wall clock of the node that replies, in Unix milliseconds
+}
+
 // ShardStatus reports which settings a shard uses.
 type ShardStatus struct {
 	Shard                  int

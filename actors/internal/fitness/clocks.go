@@ -19,19 +19,20 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 	if f.Edge {
 		return judgeEdgeClock(f)
 	}
+	peers := f.measuredPeers()
 	farFromStore := abs(f.StoreSkewMs) > farOffMs
-	farFromPeers := !slices.ContainsFunc(f.Peers, hasNearClock) // also true without peers
+	farFromPeers := !slices.ContainsFunc(peers, hasNearClock) // also true without peers
 	off, leads := false, false
 	switch {
-	case len(f.Peers) > 1:
+	case len(peers) > 1:
 		off = isOutlier(0, f.clocks()) // the clocks are relative to this node's clock, which is therefore 0
-	case len(f.Peers) == 1:
+	case len(peers) == 1:
 		// The store's clock is known only roughly, so it settles only large differences. With a small difference, both
 		// nodes keep their shards and regions. The node whose clock is ahead then leaves the plans to its peer, so that
 		// no plan runs early.
 		off = farFromPeers && farFromStore
-		aheadOfPeerMs := -f.Peers[0].SkewMs
-		peerClockIsFine := !f.Peers[0].Condition.HasAny(ClockOff) // a peer with ClockOff cannot run the plans
+		aheadOfPeerMs := -peers[0].SkewMs
+		peerClockIsFine := !peers[0].Condition.HasAny(ClockOff) // a peer with ClockOff cannot run the plans
 		leads = peerClockIsFine && aheadOfPeerMs > user.MaxClockSkewMs
 	case f.InCluster:
 		// The node has no peers, and the store's clock may be the wrong one. So the node believes the store's clock
@@ -39,7 +40,7 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 		startedRecently := f.NowMs-d.firstMs < trustStoreClockMs
 		off = farFromStore && (d.outvoted || startedRecently)
 	}
-	if len(f.Peers) > 0 {
+	if len(peers) > 0 {
 		d.outvoted = off && farFromPeers
 	}
 	// After the clock has jumped ahead, it is not trusted for a while, and the node's shards commit nothing. ClockOff
@@ -52,8 +53,14 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 // plans follow the owner's clock. If another edge agrees with this edge, this edge assumes that the owner's clock is
 // wrong, and finds nothing.
 func judgeEdgeClock(f *Facts) Condition {
-	hearsOwner := slices.ContainsFunc(f.Peers, func(peer Other) bool { return !peer.Edge })
-	return (ClockOff | ClockFarOff).If(hearsOwner && !slices.ContainsFunc(f.Peers, hasNearClock))
+	peers := f.measuredPeers()
+	hearsOwner := slices.ContainsFunc(peers, func(peer Other) bool { return !peer.Edge })
+	return (ClockOff | ClockFarOff).If(hearsOwner && !slices.ContainsFunc(peers, hasNearClock))
+}
+
+// measuredPeers returns the peers whose clocks the node has measured.
+func (f *Facts) measuredPeers() []Other {
+	return slices.DeleteFunc(slices.Clone(f.Peers), func(peer Other) bool { return peer.ClockUnknown })
 }
 
 // hasNearClock reports whether a peer's clock is within farOffMs of this node's clock.
@@ -64,7 +71,7 @@ func abs(n int64) int64 { return max(n, -n) }
 // clocks returns the clocks of the node and its peers, sorted. Each is in milliseconds ahead of the node's own clock.
 func (f *Facts) clocks() []int64 {
 	clocks := []int64{0}
-	for _, peer := range f.Peers {
+	for _, peer := range f.measuredPeers() {
 		clocks = append(clocks, peer.SkewMs)
 	}
 	slices.Sort(clocks)

@@ -65,12 +65,17 @@ const (
 	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if a peer can take over
 	ClockFarOff  // the node's clock is wrong by more than farOffMs
 	Starved      // timers fire so late that the node could go on showing what a moderator has just hidden
+
+	// Releases up to 0.6.0 ignore the findings from here on.
+
+	// AnswersClockProbes is set in every condition that Decide returns.
+	AnswersClockProbes
 )
 
 // lostDuties says which duties each finding costs, and what operators read about the finding.
 //
 // The order matters, because Condition.Fault reports the first match. So a cause comes before its effects. For example,
-// Slow comes before ClockOff, because a slow node also misreads its peers' clocks.
+// Slow comes before CutOff, because a slow node may also lose its peers.
 var lostDuties = []struct {
 	finding Condition
 	duties  duty.Set

@@ -6,6 +6,9 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
+// HiccupMs is how long a node may stand still, or be out of reach, without counting as faulty (invariant I11).
+const HiccupMs = 4000
+
 // With these limits, a node finds its fault within about 7 s. Invariant I10 in ARCHITECTURE.md promises that the board
 // works again after 15 s, so the load balancer and the browsers have the remaining time to react.
 const (
@@ -78,7 +81,7 @@ func (d *Decider) Decide(f *Facts) Condition {
 	if d.last == 0 {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
-	c := Reported | f.Stage | ClockJumped.If(!f.ClockTrusted)
+	c := Reported | AnswersClockProbes | f.Stage | ClockJumped.If(!f.ClockTrusted)
 	c |= NoStore.If(f.WritesFail || f.StoreSilentMs > storeSilentMs)
 	if !f.SoleOwner { // no other node could take over the duties of a sole owner
 		c |= d.judgeStore(f, c.HasAny(NoStore))

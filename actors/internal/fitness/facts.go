@@ -39,8 +39,9 @@ type Other struct {
 	SettingsVersion uint64
 
 	// These fields are set only for a peer.
-	Edge   bool
-	SkewMs int64 // how far the peer's clock is ahead of this node's
+	Edge         bool
+	SkewMs       int64 // how far the peer's clock is certainly ahead of this node's; a delay brings it nearer to 0
+	ClockUnknown bool  // the peer's clock has not been measured yet
 
 	// This field is set only for an outsider.
 	Group []string // the addresses of the outsider and its peers, sorted

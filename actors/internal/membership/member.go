@@ -65,7 +65,11 @@ func (m *Member) Join() {
 // knowsPeerClocks reports whether the node has heard from enough members to judge its own clock.
 func (m *Member) knowsPeerClocks() bool {
 	known := 0
-	m.peers.Each(func(string, *PeerStatus) { known++ })
+	m.peers.Each(func(_ string, peer *PeerStatus) {
+		if peer.ClockMeasured() {
+			known++
+		}
+	})
 	others := len(m.node.Network.Members()) - 1
 	switch {
 	case m.node.Role == node.RoleOwnerWithEdges: // owns everything, whatever its clock says

@@ -32,12 +32,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-const (
-	// peerStaleMs is how long the status of a node counts as current.
-	peerStaleMs = 3500
-	// clockReadingsMax is how many readings of a peer's clock are kept, one every StatusEveryMs.
-	clockReadingsMax = 10
-)
+// peerStaleMs is how long the status of a node counts as current.
+const peerStaleMs = StatusEveryMs + fitness.HiccupMs
 
 // Peers holds the newest status of each other node. It is safe for concurrent use.
 type Peers struct {
@@ -63,26 +59,19 @@ func NewPeers(n *node.State) *Peers {
 // PeerStatus is what another node has said about itself.
 type PeerStatus struct {
 	envelope.NodeStatus
-	atMs int64 // when the status arrived, monotonic
-	// readings has one reading for each of the newest statuses, oldest first. A reading is the peer's wall clock minus
-	// this node's monotonic clock, in milliseconds. A delayed status gives too small a reading, so the largest reading
-	// is the most accurate.
-	readings []int64
+	atMs  int64 // when the status arrived, monotonic
+	clock peerClock
 }
 
-// withReading returns a copy of p.readings that ends with a new reading, and has at most clockReadingsMax entries.
-func (p *PeerStatus) withReading(reading int64) []int64 {
-	kept := p.readings
-	if len(kept) > 0 && slices.Max(kept)-reading > peerStaleMs {
-		kept = nil // the drop is too large for a delay, so the peer's clock was set back
-	}
-	excess := max(0, len(kept)+1-clockReadingsMax)
-	return append(slices.Clone(kept[excess:]), reading)
-}
+// SkewMs returns how far the peer's clock is certainly ahead of this node's. The arguments are this node's current
+// time.
+func (p *PeerStatus) SkewMs(wallMs, monoMs int64) int64 { return p.clock.skewMs(wallMs, monoMs) }
 
-// SkewMs returns how far the peer's clock is ahead of this node's. The arguments are this node's current time.
-func (p *PeerStatus) SkewMs(wallMs, monoMs int64) int64 {
-	return slices.Max(p.readings) + monoMs - wallMs
+// ClockMeasured reports whether this node has measured the peer's clock. Until then, SkewMs is 0.
+func (p *PeerStatus) ClockMeasured() bool { return p.clock.measured }
+
+func (p *PeerStatus) answersProbes() bool {
+	return fitness.Condition(p.Condition).HasAny(fitness.AnswersClockProbes)
 }
 
 // record stores the status of a node, and reports whether that node is new.
@@ -92,10 +81,25 @@ func (p *Peers) record(from string, m envelope.NodeStatus) (isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before, known := p.statuses[from]
-	p.statuses[from] = PeerStatus{NodeStatus: m, atMs: monoMs, readings: before.withReading(m.WallMs - monoMs)}
+	status := PeerStatus{NodeStatus: m, atMs: monoMs, clock: before.clock}
+	if !status.answersProbes() {
+		status.clock.addOneWay(m.WallMs, monoMs)
+	}
+	p.statuses[from] = status
 	p.heardMs = monoMs
 	p.members.recordStatus(monoMs, from, fitness.Condition(m.Condition))
 	return !known
+}
+
+// recordClock records a node's reply to a clock probe.
+func (p *Peers) recordClock(from string, reply envelope.ClockReply) {
+	monoMs := p.node.MonoMs()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if status, known := p.statuses[from]; known {
+		status.clock.addRoundTrip(reply.SentMs, reply.WallMs, monoMs)
+		p.statuses[from] = status
+	}
 }
 
 // recordView records the members of a new view, and drops the statuses of nodes that have left or restarted.
@@ -136,7 +140,8 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 		}
 		f.Peers = append(f.Peers, fitness.Other{
 			Address: m.Address, Condition: condition, Edge: m.Edge,
-			SkewMs: status.SkewMs(wallMs, monoMs), SettingsVersion: status.SettingsVersion,
+			SkewMs: status.SkewMs(wallMs, monoMs), ClockUnknown: !status.ClockMeasured(),
+			SettingsVersion: status.SettingsVersion,
 		})
 	}
 	p.members.forgetReplaced(monoMs)

@@ -3,6 +3,8 @@ package membership
 import (
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/internal/node"
 )
@@ -11,29 +13,51 @@ type fixedClock struct{ wallMs int64 }
 
 func (c *fixedClock) Read() (wallMs, monoMs int64) { return c.wallMs, 0 }
 
-// TestDelayIsNotClockSkew delays some status messages, as on a busy machine. That must not look like a wrong clock, but a real jump
-// must.
+// Whatever the delays, a node never sees a larger error than there is. One quick round trip shows the true error, and
+// later delays do not hide it again.
 func TestDelayIsNotClockSkew(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		wrongMs := rapid.Int64Range(-2000, 2000).Draw(t, "error")
+		delays := rapid.Int64Range(0, 10_000)
+		var clock peerClock
+		for i := range int64(20) {
+			sentMs, thereMs, backMs := i*StatusEveryMs, delays.Draw(t, "there"), delays.Draw(t, "back")
+			if i == 10 {
+				thereMs, backMs = 2, 2
+			}
+			clock.addRoundTrip(sentMs, sentMs+thereMs+wrongMs, sentMs+thereMs+backMs)
+			got := clock.skewMs(0, 0)
+			exaggerates := got < min(0, wrongMs) || got > max(0, wrongMs)
+			if exaggerates || i >= 10 && max(got-wrongMs, wrongMs-got) > 12 {
+				t.Fatalf("after %d probes, an error of %d ms seems to be %d ms", i+1, wrongMs, got)
+			}
+		}
+	})
+}
+
+func TestJumpsOfEitherClockShowAtOnce(t *testing.T) {
+	var clock peerClock
+	clock.addRoundTrip(0, 5, 10)
+	if got := clock.skewMs(400, 0); got != -395 {
+		t.Errorf("after this node's clock jumped: got %d, want -395", got)
+	}
+	clock.addRoundTrip(1000, 405, 1010)
+	if got := clock.skewMs(0, 0); got != -595 {
+		t.Errorf("after the peer's clock was set back: got %d, want -595", got)
+	}
+}
+
+// An older release answers no probes. A wrong clock must still show during an upgrade.
+func TestClockOfAnOlderRelease(t *testing.T) {
 	clock := &fixedClock{wallMs: 1_000_000}
 	peers := NewPeers(&node.State{Clock: node.NewGuardedClock(clock)})
-	skew := func(wrongMs, lateMs int64) (skewMs int64) {
-		peers.record("b:1", envelope.NodeStatus{Full: true, WallMs: 1_000_000 + wrongMs - lateMs})
-		peers.Each(func(_ string, peer *PeerStatus) { skewMs = peer.SkewMs(clock.Read()) })
-		return skewMs
-	}
-	for i, c := range []struct{ wrongMs, lateMs, want int64 }{{0, 900, -900}, {0, 5, -5}, {0, 2000, -5}, {0, 300, -5}, {700, 0, 700}} {
-		if got := skew(c.wrongMs, c.lateMs); got != c.want {
-			t.Errorf("%d: a clock that is %d ms ahead, %d ms later, seems %d ms ahead, want %d", i, c.wrongMs, c.lateMs, got, c.want)
+	for i, c := range []struct{ wrongMs, lateMs, want int64 }{
+		{0, 5, -5}, {0, 3600, -5 - oneWayFadeMs}, {700, 0, 700}, {-60_000, 0, -60_000},
+	} {
+		peers.record("b:1", envelope.NodeStatus{Full: true, WallMs: clock.wallMs + c.wrongMs - c.lateMs})
+		peer := peers.statuses["b:1"]
+		if got := peer.SkewMs(clock.Read()); got != c.want {
+			t.Errorf("%d: a clock that is %d ms ahead seems %d ms ahead, want %d", i, c.wrongMs, got, c.want)
 		}
-	}
-	clock.wallMs += 400 // a jump of this node's clock shows at once
-	if got := skew(700, 50); got != 300 {
-		t.Errorf("skew after this node's clock jumped = %d, want 300", got)
-	}
-	for range clockReadingsMax {
-		skew(-600, 100)
-	}
-	if got := skew(-600, 80); got != -1080 {
-		t.Errorf("skew after the peer's clock was set back = %d, want -1080", got)
 	}
 }

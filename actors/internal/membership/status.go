@@ -13,9 +13,12 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// StatusEveryMs is how often a node sends its status to all other members. The status includes the node's clock, its
+// StatusEveryMs is how often a node sends its status to all other members. The status includes the node's condition, its
 // settings version, and how many placements its blocks have.
 const StatusEveryMs = 1000
+
+// countTimeout is how long a status waits for the feed's counts. A longer wait would make a busy node seem silent.
+const countTimeout = 250 * time.Millisecond
 
 // Deliver handles a message from another node. It never blocks and does not keep the bytes. Messages that do not decode
 // are counted, but logged only at a limited rate, because a node of another release may send many.
@@ -32,6 +35,14 @@ func (m *Member) Deliver(from string, data []byte) {
 	switch message := message.(type) {
 	case envelope.NodeStatus:
 		m.receiveStatus(from, message)
+	case envelope.ClockProbe:
+		wallMs, _ := m.node.Clock.Now()
+		m.node.Network.Send(from, envelope.Encode(envelope.ClockReply{SentMs: message.SentMs, WallMs: wallMs}))
+	case envelope.ClockReply:
+		m.peers.recordClock(from, message)
+		if m.node.Role == node.RoleEdge && m.health.current().condition.HasAny(fitness.ClockFarOff) {
+			m.health.decide() // this reply may confirm the edge's clock, which restores the edge's duties at once
+		}
 	case envelope.WatcherShare:
 		m.peers.recordWatchers(from, message.Count)
 	default:
@@ -59,9 +70,6 @@ func (m *Member) receiveStatus(from string, status envelope.NodeStatus) {
 	if isNew {
 		node.Offer(m.statusDue, struct{}{}) // a new node owns nothing until it knows this node's clock
 	}
-	if m.node.Role == node.RoleEdge && m.health.current().condition.HasAny(fitness.ClockFarOff) {
-		m.health.decide() // this status may confirm the edge's clock, which restores the edge's duties at once
-	}
 	for _, shard := range status.Shards {
 		// If this node owns the shard, the sender is a previous owner, and its report is out of date.
 		m.node.Shards.SetUnlessOwned(shard, m.router.OwnsShard)
@@ -87,7 +95,7 @@ func (m *Member) SendStatusLoop() {
 // gatherAndSendStatus asks the feed how many placements each block has, and calls SendStatus. If the feed is slow, the
 // status goes out without these counts.
 func (m *Member) gatherAndSendStatus() {
-	ctx, cancel := context.WithTimeout(m.node.Ctx, StatusEveryMs*time.Millisecond)
+	ctx, cancel := context.WithTimeout(m.node.Ctx, countTimeout)
 	defer cancel()
 	counts, _ := node.Ask(ctx, func(reply func([]feed.BlockCount)) { m.router.ToFeed(feed.CountBlocks{Reply: reply}) })
 	if m.node.Ctx.Err() == nil {
@@ -124,10 +132,26 @@ func (m *Member) SendStatus(counts []feed.BlockCount) {
 	// Placements also go out before the status that counts them. Otherwise the peers would take them for lost.
 	m.router.PublishToPeers()
 	m.router.ToPeers(status)
+	m.probeClocks()
 	if count := m.peers.ownWatcherShare(); count > 0 {
 		m.router.ToPeers(envelope.WatcherShare{Count: count})
 	}
 	m.health.announce()
+}
+
+// probeClocks asks the peers for their time.
+func (m *Member) probeClocks() {
+	var addresses []string
+	m.peers.Each(func(address string, peer *PeerStatus) {
+		if peer.answersProbes() {
+			addresses = append(addresses, address)
+		}
+	})
+	slices.Sort(addresses) // so that a simulation can be replayed
+	probe := envelope.Encode(envelope.ClockProbe{SentMs: m.node.MonoMs()})
+	for _, address := range addresses {
+		m.node.Network.Send(address, probe)
+	}
 }
 
 // tellCrashingPeers sends a partial status with the finding Crashing to each member that keeps crashing.
