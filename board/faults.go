@@ -39,3 +39,12 @@ func (f Fault) String() string {
 	}
 	return "the node " + f.Machine + " " + f.Detail
 }
+
+// Resource is something that all nodes of an overloaded cluster wait for. No machine is at fault then.
+type Resource string
+
+// The resources. Later releases may add some.
+const (
+	ResourceProcessors Resource = "processors"
+	ResourceStore      Resource = "store"
+)

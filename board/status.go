@@ -77,6 +77,9 @@ type ClusterReport struct {
 	JobsNode string   `json:"jobs_node,omitempty"` // address of the node that runs the jobs
 	Faults   []Fault  `json:"faults,omitempty"`    // of members, of other nodes and of Cassandra hosts
 	Stopped  []string `json:"stopped,omitempty"`   // addresses of the nodes that were stopped lately, and not replaced
+
+	// Overloaded lists what most nodes wait for. Nodes up to 0.6.0 leave it empty.
+	Overloaded []Resource `json:"overloaded,omitempty"`
 }
 
 // UpgradeReport says how far an upgrade has come.

@@ -4762,6 +4762,10 @@ components:
           type: array
           description: Addresses of the nodes that were stopped within the last hour, and not replaced.
           items: {type: string}
+        overloaded:
+          type: array
+          description: What most nodes wait for, such as `processors` or `store`. No machine is at fault then.
+          items: {type: string}
     Fault:
       type: object
       required: [machine, kind, detail]

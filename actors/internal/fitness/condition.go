@@ -2,7 +2,7 @@
 // makes that decision. Begin with the table lostDuties, then read Decider.Decide.
 //
 // A node judges only itself, by comparing itself with the other nodes. It gives up duties if the other nodes are better
-// off. A store failure or an overload that all nodes share costs no node its duties.
+// off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor viewers.
 //
 // The package uses these terms:
 //   - A duty is something that a node does for its board, such as owning shards (duty.Own), running plans
@@ -40,7 +40,7 @@ const (
 	// These are symptoms. They cost no duty, because all nodes may have them.
 
 	NoStore     // the store does not answer, or refuses writes
-	Lagging     // calls to the store are slow, or the node's timers fire late
+	Lagging     // most calls to the store are slow, or most timers fire late
 	Interrupted // the node has lost contact with all its peers more than once lately
 
 	// These are stages of a node's life.
@@ -53,11 +53,11 @@ const (
 
 	StoreLost    // the store works for a peer, but not for this node
 	RecordsStale // other nodes may have stored changes that this node could not read
-	TilesStale   // in addition to RecordsStale, the node might lack tiles, or cannot tell who is allowed to see them
+	TilesStale   // besides RecordsStale or Behind, the node might lack tiles, or cannot tell who may see them
 	CutOff       // another group is larger, or was larger and is now as large; or the node reaches too few members
 	LostTieBreak // an equally large group serves the board too, and takes the players
 	OtherBoard   // the node has no peers, and a cluster that serves another board tries to join the node
-	Slow         // the store latency or the timer lag has reached slowMs, and other nodes can take over
+	Slow         // the store latency or the timer lag has reached slowMs, and other nodes are clearly quicker
 	Unstable     // the node is Interrupted, and other nodes can take over
 	Crashing     // the peers have seen the node crash repeatedly
 	ClockJumped  // the node's clock has jumped ahead, and is not trusted yet
@@ -70,6 +70,9 @@ const (
 
 	// AnswersClockProbes is set in every condition that Decide returns.
 	AnswersClockProbes
+	TimersLate // a symptom: at least one timer has fired late recently
+	StoreLate  // a symptom: at least one call to the store was slow recently
+	Behind     // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
 )
 
 // lostDuties says which duties each finding costs, and what operators read about the finding.
@@ -115,6 +118,7 @@ var lostDuties = []struct {
 		RecordsStale, duty.ShowRecords | duty.TakePlayers,
 		board.FaultStore, "has lost the store or was frozen, and is catching up: if this lasts, check its network",
 	},
+	{finding: Behind, duties: duty.ShowRecords},
 	{finding: TilesStale, duties: duty.ShowTiles},
 	{
 		ClockOff, duty.Own | duty.Plan,

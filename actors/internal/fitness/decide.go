@@ -18,23 +18,11 @@ const (
 	// StoreGraceMs is how long the store must fail for this node, while it works for a peer, before the node finds
 	// StoreLost. The node waits because nodes notice an outage of the whole store at different moments.
 	StoreGraceMs = 3000
-	// olderReleaseGraceMs replaces StoreGraceMs if the store seems to work only for peers of release 0.5.0 or older.
-	// Those releases take longer to notice an outage.
-	olderReleaseGraceMs = 15_000
+	// longGraceMs replaces StoreGraceMs unless the store works well for some peer. An overloaded store leaves single
+	// nodes without an answer by chance, and releases up to 0.5.0 take longer to notice an outage.
+	longGraceMs = 15_000
 	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
 	outOfTouchMs = storeSilentMs + StoreGraceMs
-
-	// laggingMs is the store latency or timer lag from which a node is Lagging.
-	laggingMs = 200
-	// slowMs is the store latency or timer lag from which a node is Slow, if enough other nodes are healthy.
-	slowMs = 500
-
-	// interruptionMs is how long all peers must be silent to count as an interruption.
-	// Each peer sends its status every second.
-	interruptionMs = 2000
-	// FlappingMs is the period within which a second interruption makes a node Interrupted, and a second crash makes it
-	// Crashing.
-	FlappingMs = 30_000
 
 	// settledSplitMs is how long the groups of a split cluster may need to learn their true sizes.
 	settledSplitMs = 10_000
@@ -48,8 +36,6 @@ const (
 	// recordsCatchUpMs lets the services read the records that they have missed. It includes the time for a hanging
 	// read to time out.
 	recordsCatchUpMs = 7000
-	// slowHoldMs keeps a slow node from taking its work back at once. Without its work, the node seems quick again.
-	slowHoldMs = 10_000
 )
 
 // Decider finds a node's condition. It remembers how long symptoms have lasted. The zero value is ready for use.
@@ -59,6 +45,9 @@ type Decider struct {
 
 	// The state of judgeStore.
 	onlyPeersHaveStore       timer // runs while the store fails for this node, but works for a peer
+	missesRecords            timer // the same, but only while reads fail
+	settings                 settingsWait
+	noStore, behind          hold
 	recordsStale, tilesStale hold
 
 	// The state of judgeGroup.
@@ -66,11 +55,7 @@ type Decider struct {
 	staysCutOff bool  // the group was outnumbered for settledSplitMs, and has been outnumbered or tied ever since
 	cutOff      hold
 
-	// The state of judgePace, which judges both the node's speed and its stability.
-	slow, starved    hold
-	inInterruption   bool // all peers were silent at the previous decision
-	interruptedOnce  hold // active after an interruption has begun
-	interruptedTwice hold // active after an interruption has begun while interruptedOnce was active
+	pace pace
 
 	// The state of judgeClock.
 	outvoted bool // the clock was ClockFarOff when the node last had peers
@@ -82,11 +67,13 @@ func (d *Decider) Decide(f *Facts) Condition {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
 	c := Reported | AnswersClockProbes | f.Stage | ClockJumped.If(!f.ClockTrusted)
-	c |= NoStore.If(f.WritesFail || f.StoreSilentMs > storeSilentMs)
+	noStore := f.WritesFail || f.StoreSilentMs > storeSilentMs
+	// One answer among many timeouts must not convince the peers that the store works for this node.
+	c |= NoStore.If(d.noStore.update(f.NowMs, noStore, StoreGraceMs))
 	if !f.SoleOwner { // no other node could take over the duties of a sole owner
-		c |= d.judgeStore(f, c.HasAny(NoStore))
+		c |= d.judgeStore(f, noStore)
 		c |= d.judgeGroup(f)
-		c |= d.judgePace(f, c.HasAny(NoStore))
+		c |= d.pace.judge(f, noStore, f.NowMs-d.lastMs)
 		c |= d.judgeClock(f)
 	}
 	d.last, d.lastMs = c, f.NowMs
@@ -97,11 +84,17 @@ func (d *Decider) Decide(f *Facts) Condition {
 // all nodes, nothing can change, so all nodes keep showing the board.
 func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	onlyPeersHaveStoreMs := d.onlyPeersHaveStore.update(f.NowMs, noStore && f.anyPeerWithout(NoStore))
-	graceMs := int64(olderReleaseGraceMs)
-	if slices.ContainsFunc(f.Peers, reportsWorkingStore) {
+	graceMs := int64(longGraceMs)
+	if d.last.HasAny(StoreLost) || slices.ContainsFunc(f.Peers, reportsQuickStore) {
 		graceMs = StoreGraceMs
 	}
 	storeLost := onlyPeersHaveStoreMs >= graceMs
+
+	// Privacy cannot wait for the proof of a fault, so a node that is merely late also shows nothing.
+	storeSilent := f.StoreSilentMs > storeSilentMs
+	missesRecordsMs := d.missesRecords.update(f.NowMs, storeSilent && slices.ContainsFunc(f.Peers, reportsWorkingStore))
+	lacksSettingsMs := d.settings.update(f)
+	behind := d.behind.update(f.NowMs, max(missesRecordsMs, lacksSettingsMs) >= StoreGraceMs, tilesCatchUpMs)
 
 	// A node that hears neither the store nor a majority of the cluster must assume that the fault is its own.
 	// For an edge, half of the cluster is enough, counting the edge itself. So in a cluster of one owner and one edge,
@@ -113,23 +106,46 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	// A long gap between two decisions means that the process was frozen, while the other members may have gone on.
 	wasFrozen := f.Expected > 0 && f.NowMs-d.lastMs > outOfTouchMs
 	// Stale records stay stale for as long as the store is silent.
-	missesChanges := f.StoreSilentMs > storeSilentMs && (storeLost || d.last.HasAny(RecordsStale))
-	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || outOfTouch || wasFrozen, recordsCatchUpMs)
+	missesChanges := storeSilent && (storeLost || d.last.HasAny(RecordsStale))
+	isStuck := lacksSettingsMs >= longGraceMs
+	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || outOfTouch || wasFrozen || isStuck, recordsCatchUpMs)
+	lacksRecords := recordsStale || behind
 
 	// Tiles come from the peers, so a node with stale records may still show a public board. A private board needs
 	// current records, which say who may see it. The board is known to be public if this node's settings say so,
 	// no peer has newer settings, and some peer has current records. Just after a freeze, the peers' statuses may be
 	// outdated, so they confirm nothing.
 	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale)
-	tilesStale := d.tilesStale.update(f.NowMs, recordsStale && !confirmedPublic, tilesCatchUpMs)
+	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
 
-	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, unless RecordsStale ends first.
-	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | TilesStale.If(recordsStale && tilesStale)
+	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, unless the records are current first.
+	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | Behind.If(behind) |
+		TilesStale.If(lacksRecords && tilesStale)
 }
 
 // reportsWorkingStore reports whether a peer is newer than release 0.5.0, and says that it can use the store.
 func reportsWorkingStore(peer Other) bool {
 	return peer.Condition.HasAny(Reported) && !peer.Condition.HasAny(NoStore)
+}
+
+// reportsQuickStore reports whether a peer says that it can use the store without delays.
+func reportsQuickStore(peer Other) bool {
+	return reportsWorkingStore(peer) && !peer.Condition.HasAny(Lagging)
+}
+
+// settingsWait measures how long a node has lacked the settings that a peer has.
+type settingsWait struct {
+	version uint64 // of the node's settings at the previous update
+	waiting timer
+}
+
+// update returns the wait in milliseconds. Each version that the node reads begins a new wait, so that a series of
+// quick changes does not add up.
+func (w *settingsWait) update(f *Facts) int64 {
+	if f.SettingsVersion != w.version {
+		*w = settingsWait{version: f.SettingsVersion}
+	}
+	return w.waiting.update(f.NowMs, f.lacksSettings())
 }
 
 // judgeGroup settles which group of a split cluster takes the players. The larger group wins. In a tie, the group with
@@ -164,47 +180,6 @@ func (d *Decider) judgeGroup(f *Facts) Condition {
 	cutOff := d.cutOff.update(f.NowMs, outnumbered || d.staysCutOff || f.Isolated, tilesCatchUpMs)
 	aloneAgainstCluster := len(own) == 1 && f.ForeignNodes > 1
 	return CutOff.If(cutOff) | LostTieBreak.If(lostTie) | OtherBoard.If(aloneAgainstCluster)
-}
-
-// judgePace finds out whether the node is slow, keeps losing its peers, or keeps crashing. A node with these problems
-// is better than no node, so they count as faults only if other nodes can take over.
-// Normally, that requires at least half of all nodes to be healthy, so overload cannot take out one node after another.
-// The problems also count if the node seems unplugged: it reaches neither the store nor any other node.
-func (d *Decider) judgePace(f *Facts, noStore bool) Condition {
-	latencyMs := max(f.StoreLatencyMs, f.TimerLagMs)
-	slow := d.slow.update(f.NowMs, latencyMs >= slowMs, slowHoldMs)
-	// A node that was starved needs time to read the records that it has missed.
-	starved := d.starved.update(f.NowMs, f.TimerLagMs >= slowMs, recordsCatchUpMs)
-	interrupted := d.trackInterruptions(f)
-
-	others := slices.Concat(f.Peers, f.Outsiders)
-	healthy := 0
-	for _, other := range others {
-		if !other.Condition.HasAny(NoStore|Lagging|Interrupted) && other.Condition.Duties().Has(duty.TakePlayers) {
-			healthy++
-		}
-	}
-	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
-	// two other members, it assumes that its own network has failed.
-	unplugged := len(others) == 0 && f.Expected > 1 && noStore
-	halfAreHealthy := 2*healthy >= 1+len(others)
-	othersCanTakeOver := halfAreHealthy || unplugged
-
-	symptoms := Lagging.If(slow || latencyMs >= laggingMs) | Interrupted.If(interrupted)
-	faults := Slow.If(slow) | Starved.If(starved) | Unstable.If(interrupted) | Crashing.If(f.KeepsCrashing)
-	return symptoms | faults.If(othersCanTakeOver)
-}
-
-// trackInterruptions records whether all peers are silent, and reports whether the node is Interrupted. A node is
-// Interrupted for FlappingMs after two interruptions have begun within FlappingMs. Interruptions do not count in a
-// cluster of two, where the node cannot tell which side is at fault.
-func (d *Decider) trackInterruptions(f *Facts) (interrupted bool) {
-	silence := f.Expected > 1 && f.PeersSilentMs > interruptionMs
-	begins := silence && !d.inInterruption
-	d.inInterruption = silence
-	isSecond := begins && d.interruptedOnce.isActive(f.NowMs)
-	d.interruptedOnce.update(f.NowMs, begins, FlappingMs)
-	return d.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
 }
 
 // timer measures how long a statement has been true without a break.

@@ -20,7 +20,7 @@ func TestDecide(t *testing.T) {
 		facts Facts
 		lost  duty.Set
 	}{
-		"a single node without its store": {Facts{StoreSilentMs: hour, StoreLatencyMs: hour}, 0},
+		"a single node without its store": {Facts{StoreSilentMs: hour, StoreLatency: always(hour)}, 0},
 		"an owner, whatever its edges say": {
 			Facts{SoleOwner: true, WritesFail: true, Peers: []Other{edge(hour, 0), edge(hour, 0)}}, 0,
 		},
@@ -49,10 +49,10 @@ func TestDecide(t *testing.T) {
 		"a first node with the wrong keyspace":        {Facts{ForeignNodes: 2}, duty.TakePlayers},
 		"a lone node that refuses one other":          {Facts{ForeignNodes: 1}, 0},
 		"a node without processor time": {
-			Facts{TimerLagMs: 600, Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
+			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
 		},
-		"a busy node":             {Facts{TimerLagMs: 400, Peers: []Other{owner(0), owner(0)}}, 0},
-		"all lack processor time": {Facts{TimerLagMs: 600, Peers: []Other{edge(0, Lagging), edge(0, Lagging)}}, 0},
+		"a busy node":             {Facts{TimerLag: always(400), Peers: []Other{owner(0), owner(0)}}, 0},
+		"all lack processor time": {Facts{TimerLag: always(600), Peers: []Other{edge(0, Lagging), edge(0, Lagging)}}, 0},
 		"a larger group that is stopping": {
 			Facts{Outsiders: []Other{{Condition: Draining, Group: []string{"a", "b"}}}}, 0,
 		},
@@ -106,3 +106,5 @@ func TestLoneNodeTrustsItsClockInTheEnd(t *testing.T) {
 		t.Errorf("it may %q at first, and %q later", first, later)
 	}
 }
+
+func always(ms int64) Delays { return Delays{ms, ms, ms} }

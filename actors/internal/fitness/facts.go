@@ -11,11 +11,11 @@ type Facts struct {
 	SoleOwner bool      // the node has edges and the embedded store, so no other node can take over
 	Stage     Condition // any of Joining, Loading and Draining
 
-	StoreSilentMs  int64 // the time since the store last answered the probe, a call that the node makes every second
-	StoreLatencyMs int64 // the typical duration of the probe, including the wait for the processor
-	TimerLagMs     int64 // how late the node's timers typically fire
-	StoreSkewMs    int64 // how far the store's clock is ahead of this node's, roughly; 0 if unknown
-	WritesFail     bool  // the store's health check reports an error
+	StoreSilentMs int64  // the time since the store last answered the probe, a call that the node makes every second
+	StoreLatency  Delays // the duration of the probe, including the wait for the processor
+	TimerLag      Delays // how late the node's timers fire
+	StoreSkewMs   int64  // how far the store's clock is ahead of this node's, roughly; 0 if unknown
+	WritesFail    bool   // the store's health check reports an error
 
 	ClockTrusted    bool   // false for a while after the wall clock has jumped ahead
 	SettingsVersion uint64 // the newest version that the node has read
@@ -30,6 +30,11 @@ type Facts struct {
 	OthersServe   bool    // gossip knows another node that may own shards and regions
 	Isolated      bool    // gossip works, but the actors' messages reach too few of the other members
 	ForeignNodes  int     // clusters that serve another board may try to join this node; the size of the largest
+}
+
+// Delays summarises the last few measurements of a delay.
+type Delays struct {
+	BestMs, TypicalMs, WorstMs int64 // the minimum, the median and the maximum
 }
 
 // Other is what a node knows about a peer or an outsider.

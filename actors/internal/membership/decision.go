@@ -91,7 +91,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		SoleOwner:       n.Role == node.RoleOwnerWithEdges,
 		WritesFail:      h.storeHealth().Err != nil,
 		ClockTrusted:    clockTrusted,
-		TimerLagMs:      h.timerLagMs.value(),
+		TimerLag:        h.timerLagMs.summary(),
 		SettingsVersion: n.Rules().Version(),
 		Private:         n.Settings().Private,
 		OthersServe:     n.OthersServe(),

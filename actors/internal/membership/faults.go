@@ -47,6 +47,12 @@ func (h *Health) NodeFaults() []board.Fault {
 	return slices.Collect(maps.Values(faults))
 }
 
+// Overloaded returns what most nodes wait for, if anything.
+func (h *Health) Overloaded() []board.Resource {
+	d := h.current()
+	return d.facts.Overloaded(d.condition)
+}
+
 // HostAndJoinFaults returns the Cassandra hosts that this node avoids, and the nodes that it refuses as members. A
 // faulty node returns nothing, because it would blame those machines for its own fault.
 func (h *Health) HostAndJoinFaults() (faults []board.Fault) {

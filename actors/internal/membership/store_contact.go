@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// contactEveryMs is the pause between two probes of the store.
+	// contactEveryMs is the time from the start of one probe to the start of the next, unless a probe takes longer.
 	contactEveryMs = 1000
 	// contactTimeout limits one call to the store. It is shorter than the store's own timeout, so that the next call
 	// soon tries another Cassandra host.
@@ -43,7 +43,7 @@ type watchedEntry struct {
 // concurrent use.
 type storeContact struct {
 	node      *node.State
-	latencyMs recentMedian // from when a probe was due until its answer
+	latencyMs recentDelays // from when a probe was due until its answer
 
 	mu         sync.Mutex              // guards the fields below
 	answeredMs int64                   // when the store last answered, monotonic; 0 only before run starts
@@ -69,8 +69,9 @@ func (s *storeContact) run(ownEntry func() rosterEntry) {
 			s.record(dueMs, entries, storeMs)
 			s.write(ownEntry())
 		}
-		dueMs = s.node.MonoMs() + contactEveryMs
-		if !s.node.Env.Sleep(contactEveryMs * time.Millisecond) {
+		nowMs := s.node.MonoMs()
+		dueMs = max(nowMs, dueMs+contactEveryMs)
+		if !s.node.Env.Sleep(time.Duration(dueMs-nowMs) * time.Millisecond) {
 			return
 		}
 	}
@@ -142,7 +143,7 @@ func (s *storeContact) addFacts(f *fitness.Facts) {
 		wallMs, monoMs := s.node.Clock.Read()
 		f.StoreSkewMs = s.offsetMs + monoMs - wallMs
 	}
-	f.StoreLatencyMs = s.latencyMs.value()
+	f.StoreLatency = s.latencyMs.summary()
 	group := f.Group()
 	for address, entry := range s.entries {
 		running := entry.seenChanging && f.NowMs-entry.sinceMs <= rosterStaleMs

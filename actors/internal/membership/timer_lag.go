@@ -4,12 +4,14 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/placed-board/placed/actors/internal/fitness"
 )
 
 const (
 	// timerProbeMs is how long the node sleeps to see whether it wakes up on time.
 	timerProbeMs = 250
-	// samplesKept is the number of measurements of which recentMedian takes the median.
+	// samplesKept is the number of measurements that recentDelays keeps.
 	samplesKept = 5
 )
 
@@ -30,25 +32,25 @@ func (h *Health) WatchTimers() {
 	}
 }
 
-// recentMedian is the median of the newest measurements, so a single pause does not change it.
+// recentDelays keeps the newest measurements of a delay, in milliseconds.
 // Missing measurements count as 0. It is safe for concurrent use.
-type recentMedian struct {
+type recentDelays struct {
 	mu      sync.Mutex // guards the fields below
 	samples [samplesKept]int64
 	oldest  int // the index of the sample that add overwrites next
 }
 
-func (m *recentMedian) add(sample int64) {
+func (m *recentDelays) add(sample int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.samples[m.oldest] = sample
 	m.oldest = (m.oldest + 1) % samplesKept
 }
 
-func (m *recentMedian) value() int64 {
+func (m *recentDelays) summary() fitness.Delays {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	sorted := m.samples // copies the array
 	slices.Sort(sorted[:])
-	return sorted[samplesKept/2]
+	return fitness.Delays{BestMs: sorted[0], TypicalMs: sorted[samplesKept/2], WorstMs: sorted[samplesKept-1]}
 }

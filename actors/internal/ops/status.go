@@ -157,7 +157,7 @@ func (o *Operator) Regions(ctx context.Context) []board.RegionReport {
 func (o *Operator) Cluster(context.Context) board.ClusterReport {
 	report := board.ClusterReport{
 		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(),
-		Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(),
+		Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(), Overloaded: o.health.Overloaded(),
 	}
 	members := o.members()
 	reports := o.heardNodes()

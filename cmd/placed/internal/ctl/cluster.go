@@ -52,6 +52,9 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 	for _, fault := range r.Faults {
 		fmt.Fprintf(w, "fault (%s): %v\n", fault.Kind, fault)
 	}
+	for _, resource := range r.Overloaded {
+		fmt.Fprintf(w, "overloaded: most nodes wait for the %s. If this lasts, add capacity or raise the cooldown\n", resource)
+	}
 	if u := r.Upgrade; len(u.Waiting) > 0 {
 		fmt.Fprintf(w, "These features cannot be turned on yet: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
 	}

@@ -1,0 +1,124 @@
+package fitness
+
+import (
+	"slices"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
+)
+
+const (
+	// laggingMs is the store latency or timer lag that counts as late.
+	laggingMs = 200
+	// slowMs is the store latency or timer lag from which a node is Slow, if the other nodes are clearly quicker.
+	slowMs = 500
+	// slowHoldMs keeps a slow node from taking its work back at once. Without its work, the node seems quick again.
+	slowHoldMs = 10_000
+	// newsMs is how long a busy node may need to tell its peers that a symptom has begun or ended.
+	newsMs = 2000
+
+	// interruptionMs is how long all peers must be silent to count as an interruption.
+	// Each peer sends its status every second.
+	interruptionMs = 2000
+	// FlappingMs is the period within which a second interruption makes a node Interrupted, and a second crash makes it
+	// Crashing.
+	FlappingMs = 30_000
+)
+
+// pace finds out whether a node is slow, keeps losing its peers, or keeps crashing.
+//
+// Overload gives every node the same symptoms, but not at the same moment. So a node calls itself faulty only if its
+// symptom lasts, while at least half of all nodes have no trace of that symptom.
+type pace struct {
+	timersLate, storeLate   hold  // the traces that the node reports to its peers
+	starving                timer // runs while the timers are typically slowMs late
+	slow, starved, unstable hold  // the faults
+
+	inInterruption   bool // all peers were silent at the previous decision
+	justInterrupted  hold // active during an interruption, and for newsMs after it
+	interruptedOnce  hold // active after an interruption has begun
+	interruptedTwice hold // active after an interruption has begun while interruptedOnce was active
+}
+
+// judge returns the node's symptoms and faults. sinceDecisionMs is the time since the previous call.
+func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
+	stoodStill := sinceDecisionMs > interruptionMs
+	timersLate := p.timersLate.update(f.NowMs, stoodStill || f.TimerLag.WorstMs >= laggingMs, newsMs)
+	storeLate := p.storeLate.update(f.NowMs, f.StoreLatency.WorstMs >= laggingMs, slowHoldMs)
+	typicalMs := max(f.StoreLatency.TypicalMs, f.TimerLag.TypicalMs)
+	interrupted := p.trackInterruptions(f, stoodStill)
+	symptoms := Lagging.If(typicalMs >= laggingMs) | TimersLate.If(timersLate) | StoreLate.If(storeLate) |
+		Interrupted.If(interrupted)
+
+	starvingMs := p.starving.update(f.NowMs, f.TimerLag.TypicalMs >= slowMs)
+	wasSlow := p.slow.isActive(f.NowMs)
+	starves := starvingMs >= newsMs && (wasSlow || f.isHalf(f.healthyWithout(TimersLate)))
+	// A single node may be lucky with an uneven store, so the proof takes two.
+	quickStores := f.healthyWithout(StoreLate)
+	waitsForStore := f.StoreLatency.BestMs >= slowMs && quickStores >= 2 && f.isHalf(quickStores)
+	staysSlow := wasSlow && typicalMs >= slowMs
+	slow := p.slow.update(f.NowMs, starves || waitsForStore || staysSlow, slowHoldMs)
+	// A node that was starved needs time to read the records that it has missed.
+	starved := p.starved.update(f.NowMs, starves, recordsCatchUpMs)
+
+	// A node with these faults is better than no node, so they count only while other nodes can take over.
+	halfAreHealthy := f.isHalf(f.healthyWithout(0))
+	// Only the statuses that arrive after an interruption show whether the peers were interrupted too.
+	reconnected := !p.inInterruption && p.justInterrupted.isActive(f.NowMs)
+	unstable := p.unstable.update(f.NowMs, interrupted && reconnected && halfAreHealthy, FlappingMs)
+	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
+	// two other members, it assumes that its own network has failed.
+	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore
+	faults := Slow.If(slow) | Starved.If(starved) | Unstable.If(unstable) | Crashing.If(f.KeepsCrashing)
+	return symptoms | faults.If(halfAreHealthy || unplugged)
+}
+
+// trackInterruptions records whether all peers are silent, and reports whether the node is Interrupted. A node is
+// Interrupted for FlappingMs after two interruptions have begun within FlappingMs.
+//
+// Interruptions do not count in a cluster of two, where the node cannot tell which side is at fault. Nor do they count
+// if the node itself stood still, because the peers' statuses then wait in its sockets.
+func (p *pace) trackInterruptions(f *Facts, stoodStill bool) (interrupted bool) {
+	silence := f.Expected > 1 && f.PeersSilentMs-f.TimerLag.WorstMs > interruptionMs
+	begins := silence && !p.inInterruption && !stoodStill
+	p.inInterruption = silence
+	p.justInterrupted.update(f.NowMs, silence, newsMs)
+	isSecond := begins && p.interruptedOnce.isActive(f.NowMs)
+	p.interruptedOnce.update(f.NowMs, begins, FlappingMs)
+	return p.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
+}
+
+// healthyWithout counts the other nodes that take players, have no serious symptom, and lack the given findings too.
+func (f *Facts) healthyWithout(findings Condition) (healthy int) {
+	for _, other := range slices.Concat(f.Peers, f.Outsiders) {
+		c := other.Condition
+		if !c.HasAny(NoStore|Lagging|Interrupted|findings) && c.Duties().Has(duty.TakePlayers) {
+			healthy++
+		}
+	}
+	return healthy
+}
+
+// isHalf reports whether a number of nodes is at least half of all running nodes, including this node.
+func (f *Facts) isHalf(nodes int) bool { return 2*nodes >= 1+len(f.Peers)+len(f.Outsiders) }
+
+// Overloaded returns what most nodes of the group wait for, if anything. own is this node's condition.
+func (f *Facts) Overloaded(own Condition) []board.Resource {
+	group := append([]Other{{Condition: own}}, f.Peers...)
+	lagging, withLateTimers := 0, 0
+	for _, member := range group {
+		if member.Condition.HasAny(Lagging) {
+			lagging++
+		}
+		if member.Condition.HasAny(TimersLate) {
+			withLateTimers++
+		}
+	}
+	switch {
+	case 2*lagging <= len(group):
+		return nil
+	case 2*withLateTimers > len(group): // without processor time, the store seems slow too
+		return []board.Resource{board.ResourceProcessors}
+	}
+	return []board.Resource{board.ResourceStore}
+}
