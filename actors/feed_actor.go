@@ -31,6 +31,7 @@ type feedActor struct {
 	fanout    *feed.Fanout    // outlives a panic of the actor, so that no write permit is lost
 	newBlocks []board.BlockID // blocks whose images have arrived; they count as loaded after the next frame
 	rates     blockRates
+	gate      frameGate
 }
 
 // Receive implements actor.Actor.
@@ -60,6 +61,8 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.core.Watch()
 	case feedPoll:
 		a.poll(wallMs, m.afterMs)
+	case accessChecked:
+		a.gate.checking = false
 	case writePermitWanted:
 		a.fanout.Ask(a.node.MonoMs(), m.subscriber)
 		a.grantPermits()
@@ -87,7 +90,7 @@ func (a *feedActor) monoSeconds() int64 { return a.node.MonoMs() / 1000 }
 func (a *feedActor) poll(wallMs, afterMs int64) {
 	wasLoading := a.node.Loading.Count() > 0 // read first, because makeFrame may end the loading
 	frameDue := a.fanout.Poll(a.node.MonoMs(), afterMs)
-	if frameDue {
+	if frameDue && a.mayMakeFrame() {
 		a.makeFrame(wallMs)
 	}
 	if wasLoading {

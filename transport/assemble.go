@@ -131,6 +131,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Draining:          s.health.draining.Load,
 		RefusesPlacements: s.health.refusesPlacements,
 	})
+	deps.Board.SetAccessCheck(s.checkViewers)
 	s.live = live.New(live.Deps{
 		Feed:         deps.Board,
 		Peers:        deps.Board,

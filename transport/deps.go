@@ -46,6 +46,8 @@ type BoardReader interface {
 	Readiness() board.Readiness
 	// Duties returns what the node may do now.
 	Duties() duty.Set
+	// SetAccessCheck sets the function that closes the websockets of those who may no longer see the board.
+	SetAccessCheck(check func())
 }
 
 // Archive has the finished events and their atlases (package archive/site).

@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/transport/ws"
 )
 
-// A faulty node may not know what has been removed or made private. This file keeps it from showing that (I10).
+// A faulty or late node may not know what has been removed or made private. This file keeps it from showing that.
 
 // dutiesCheckEvery is how long a websocket may stay open after the node has lost the right to show tiles.
 const dutiesCheckEvery = time.Second
@@ -24,6 +24,9 @@ func (s *Server) checkDuty(r *http.Request) error {
 	duties := s.deps.Board.Duties()
 	if duties == duty.All || duties.Has(dutyFor(r.URL.Path)) {
 		return nil
+	}
+	if duties.Has(duty.TakePlayers) { // the node is late, but has no fault
+		return problem.Refusal(board.CodeBusy, 0)
 	}
 	code := board.CodeStore
 	if !duties.Has(duty.Write) {
@@ -48,17 +51,29 @@ func dutyFor(path string) duty.Set {
 	return duty.ShowRecords
 }
 
-// dutiesWorker returns the work of closing all websockets while the node may not show tiles.
+// dutiesWorker returns the work of closing all websockets while a fault keeps the node from showing tiles.
 func dutiesWorker(duties func() duty.Set, sessions *ws.Server) worker.Worker {
 	return worker.Worker{
 		Name:  "duties",
 		Delay: dutiesCheckEvery,
 		Every: dutiesCheckEvery,
 		Round: func(context.Context) error {
-			if !duties().Has(duty.ShowTiles) {
-				sessions.SendAway("this server is out of date")
-			}
+			sendAwayIfFaulty(duties(), sessions)
 			return nil
 		},
+	}
+}
+
+func sendAwayIfFaulty(duties duty.Set, sessions *ws.Server) {
+	if duties.SendsViewersAway() {
+		sessions.SendAway("this server is out of date")
+	}
+}
+
+// checkViewers does the work of dutiesWorker and strangersWorker at once. The feed's next frame waits for it.
+func (s *Server) checkViewers() {
+	sendAwayIfFaulty(s.deps.Board.Duties(), s.sessions)
+	if s.access.private() {
+		s.sessions.CloseStrangers()
 	}
 }

@@ -19,13 +19,18 @@ func TestOutdatedNodeShowsNothing(t *testing.T) {
 		defer h.deps.Workers.Start(dutiesWorker(h.fake.Duties, h.sessions))()
 		viewer := h.dial()
 		next(t, viewer)
-		h.fake.lostDuties.Store(uint32(duty.ShowRecords))
+		h.fake.lostDuties.Store(uint32(duty.ShowRecords | duty.TakePlayers))
 		<-time.After(2 * dutiesCheckEvery)
 		wantProblem(t, "a group", h.do("GET", "/api/v1/groups/1", ""), 503, "store")
 		wantStatus(t, "the live board", h.do("GET", boardPath, ""), 200)
 		h.awaitSessions(1)
 
-		h.fake.lostDuties.Store(uint32(duty.ShowRecords | duty.ShowTiles))
+		h.fake.lostDuties.Store(uint32(duty.ShowRecords | duty.ShowTiles)) // late, but not faulty
+		<-time.After(2 * dutiesCheckEvery)
+		wantProblem(t, "the live board", h.do("GET", boardPath, ""), 503, "busy")
+		h.awaitSessions(1)
+
+		h.fake.lostDuties.Store(uint32(duty.ShowRecords | duty.ShowTiles | duty.TakePlayers))
 		if code := closeCode(t, viewer); code != wire.CloseRestart {
 			t.Errorf("the session ended with %d, want the code that sends it to another node", code)
 		}

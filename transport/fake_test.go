@@ -309,6 +309,8 @@ func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
 
+func (*fakeSystem) SetAccessCheck(func()) {}
+
 func (f *fakeSystem) Duties() duty.Set { return duty.All &^ duty.Set(f.lostDuties.Load()) }
 
 // state returns counts that tell whether anything reached the board.

@@ -29,6 +29,10 @@ const (
 // Has reports whether the set has all the given duties.
 func (s Set) Has(duties Set) bool { return s&duties == duties }
 
+// SendsViewersAway reports whether a node with these duties must close its websockets. A node that may not show tiles
+// but still takes players is only late. It keeps its viewers, because no other node would serve them better.
+func (s Set) SendsViewersAway() bool { return !s.Has(ShowTiles) && !s.Has(TakePlayers) }
+
 // String lists the duties, for the log.
 func (s Set) String() string {
 	var names []string

@@ -91,6 +91,26 @@ func (p *Peers) record(from string, m envelope.NodeStatus) (isNew bool) {
 	return !known
 }
 
+// recordSettings records that a node has announced new settings, ahead of its next full status.
+func (p *Peers) recordSettings(from string, version uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if status, known := p.statuses[from]; known {
+		status.SettingsVersion = max(status.SettingsVersion, version)
+		p.statuses[from] = status
+	}
+}
+
+// HaveNewerSettings reports whether a peer has settings that this node has yet to read.
+func (p *Peers) HaveNewerSettings() (newer bool) {
+	if p.node.Role == node.RoleOwnerWithEdges {
+		return false // after a restore, an edge may still report a version that no longer exists
+	}
+	own := p.node.Rules().Version()
+	p.Each(func(_ string, peer *PeerStatus) { newer = newer || peer.SettingsVersion > own })
+	return newer
+}
+
 // recordClock records a node's reply to a clock probe.
 func (p *Peers) recordClock(from string, reply envelope.ClockReply) {
 	monoMs := p.node.MonoMs()

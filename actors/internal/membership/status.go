@@ -54,6 +54,7 @@ func (m *Member) Deliver(from string, data []byte) {
 // this node fetches them.
 func (m *Member) receiveStatus(from string, status envelope.NodeStatus) {
 	if status.SettingsVersion > m.node.Rules().Version() {
+		m.peers.recordSettings(from, status.SettingsVersion)
 		m.router.NeedSettings(status.SettingsVersion)
 	}
 	if len(status.Blocks) > 0 {

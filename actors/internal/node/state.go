@@ -59,6 +59,8 @@ type State struct {
 	StoreLogLimit LogLimiter  // limits the log lines about failures of the store
 
 	rules atomic.Pointer[partition.Rules]
+
+	CheckAccess atomic.Pointer[func()] // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
 }
 
 // Rules returns the newest settings that this node has read, in the form that the cores use.

@@ -1,0 +1,61 @@
+package actors
+
+import "github.com/placed-board/placed/internal/duty"
+
+// A late node may not know who may see the board. Its feed then makes no frames, and its viewers keep their connections
+// and their picture (I11). Before the next frame, the node disconnects whoever has lost access meanwhile.
+//
+// The placements wait in the feed. Their number is bounded, because a node that stays late becomes faulty. It then
+// disconnects everybody, and makes frames again.
+
+// audience says who may get the feed's frames.
+type audience uint8
+
+const (
+	everybody audience = iota
+	signedInOnly
+	nobody
+)
+
+// accessChecked says that node.State.CheckAccess has returned. From: the feed's background call.
+type accessChecked struct{}
+
+// frameGate remembers whether the open sessions have been checked.
+type frameGate struct {
+	checkedFor audience // the audience when the newest check began
+	checking   bool     // that check is still running
+}
+
+// mayMakeFrame reports whether all open sessions may see new tiles. If that takes a check, it starts the check.
+func (a *feedActor) mayMakeFrame() bool {
+	duties := a.health.Duties()
+	allowed := everybody
+	switch {
+	case duties.SendsViewersAway():
+		allowed = nobody
+	case !duties.Has(duty.ShowTiles) || a.peers.HaveNewerSettings():
+		a.gate.checkedFor = everybody // access may change while the node is late
+		return false
+	case a.node.Settings().Private:
+		allowed = signedInOnly
+	}
+	if !a.gate.checking && allowed != a.gate.checkedFor {
+		a.gate.checkedFor = allowed
+		a.startAccessCheck()
+	}
+	return !a.gate.checking
+}
+
+// startAccessCheck disconnects the sessions outside the audience. It works in the background, because checking a
+// sign-in may read the store.
+func (a *feedActor) startAccessCheck() {
+	check := a.node.CheckAccess.Load()
+	if check == nil || a.gate.checkedFor == everybody {
+		return
+	}
+	a.gate.checking = true
+	a.node.Env.Go(func() {
+		(*check)()
+		a.node.Env.Send(a.router.Local.Feed, accessChecked{})
+	})
+}
