@@ -46,6 +46,7 @@ type child struct {
 // parkedUser is a connected user without an actor.
 type parkedUser struct {
 	sessions []user.SessionRef
+	reads    int // how many calls of readForParked have no answer yet
 	// cooldownRow is the user's row if their cooldown was running when the row was kept, and otherwise nil. When the
 	// settings change, the shard computes the new wait from this row. A placement or a ban on this node starts an
 	// actor, which discards this copy.
@@ -184,7 +185,10 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 			parked = &parkedUser{}
 		}
 		known := slices.Contains(parked.sessions, message.Session)
-		// Leave the rare cases to a user actor: a repeated registration, or a limit that is reached.
+		if known && parked.reads > 0 {
+			return true // the session has asked again because the store is slow, and more reads would make that worse
+		}
+		// Leave the rare cases to a user actor: a lost answer, or a limit that is reached.
 		if known || len(parked.sessions) >= user.SessionsMax || a.store.QueuedSessionReads() >= parkedReadsMax {
 			return false
 		}
@@ -201,6 +205,7 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 func (a *shardActor) readForParked(
 	ctx actor.Context, userID board.UserID, parked *parkedUser, sessions ...user.SessionRef,
 ) {
+	parked.reads++
 	a.store.ReadRowForSession(ctx.Self(), a.core.Generation(), userID, func(read user.RowRead) any {
 		return parkedRow{parked: parked, sessions: sessions, read: read}
 	})
@@ -209,6 +214,7 @@ func (a *shardActor) readForParked(
 // answerParked sends parked sessions their user's status. It leaves the sessions to a user actor if the read failed,
 // the row may be outdated, or the user is banned.
 func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) {
+	m.parked.reads--
 	userID := m.read.User
 	status := user.Status(a.core.Now(wallMs), userID, &m.read.Row, a.node.Rules(), a.node.Self)
 	needsActor := m.read.Failed || m.read.Generation != a.core.Generation() || status.BannedUntil != 0

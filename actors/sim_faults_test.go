@@ -280,7 +280,7 @@ func (w *world) retireSome(n *simNode) {
 		r := w.pick(n.regions)
 		n.sys.router.ForgetRegion(r.shell.(*regionActor).id, r.pid)
 		r.mailbox.put(router.RetireRegion{})
-		n.sys.Member.LoadOwnedBlocks(w.stored.Blocks())
+		n.sys.Member.LoadOwnedBlocks(w.stored.Blocks(), true)
 	}
 }
 

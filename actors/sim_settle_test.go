@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -75,7 +76,7 @@ func (w *world) repairNodes() {
 		n.setTrueView()
 		n.sys.Member.ViewChanged()
 		if w.scenario.nodes == 1 {
-			n.sys.node.Env.Go(func() { n.sys.Member.TakeOver(false) }) // publishes again what the simulation has lost within the node
+			n.sys.node.Env.Go(func() { n.sys.Member.TakeOver(router.ViewChange{Merged: true}) }) // publishes again what the simulation has lost within the node
 		}
 	}
 }

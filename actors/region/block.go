@@ -128,7 +128,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	case SnapshotDone:
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
-		if b.loaded { // otherwise advance starts the load, and blockLoaded publishes the images
+		if b.loaded && !m.SkipIfLoaded { // advance loads an unloaded block, and blockLoaded publishes its images
 			b.publishImages(thisNode)
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}

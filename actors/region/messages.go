@@ -55,7 +55,10 @@ type HeadChecked struct {
 // EnsureLoaded asks a region to publish a block's images, loading the block if necessary. A block that is loaded
 // already also checks its head.
 // From: a feed that starts, a retired region, or the node after a change of owners.
-type EnsureLoaded struct{ Block board.BlockID }
+type EnsureLoaded struct {
+	Block        board.BlockID
+	SkipIfLoaded bool // a block that is loaded already does nothing
+}
 
 // GetImages asks for the current images of a block's chunks.
 // From: a feed that lacks placements, on any node. Answer: PublishImages, if the block is loaded.

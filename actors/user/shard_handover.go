@@ -48,7 +48,7 @@ func (s *Shard) ViewChanged(wallMs int64, m ViewChanged) []ShardEffect {
 			s.emit(TellNewOwner{})
 		}
 		s.releaseIfDone(wallMs)
-	case m.Owned && s.loaded: // this node keeps the shard
+	case m.Owned && s.loaded && m.Contested: // this node keeps the shard
 		// While the nodes disagreed about the members, another node may have owned this shard too. Commit soon: if that
 		// node has written, the commit conflicts and the shard reloads.
 		s.headCheck.Restart(wallMs, partition.LateCommitWaitMs)

@@ -192,4 +192,5 @@ type ViewChanged struct {
 	Owned      bool // this node owns the shard now
 	MemberLeft bool // some node has left the cluster
 	Handover   bool // the previous owner is another node and still alive
+	Contested  bool // a node has come or gone that may also have run this shard
 }

@@ -102,20 +102,20 @@ func (m *Member) ViewChanged() {
 	// The store should run only a limited number of commits at once. The serving nodes divide these slots among
 	// themselves.
 	m.store.ShareSlots(1 + m.node.OthersServing())
-	memberLeft := m.router.ApplyView()
+	change := m.router.ApplyView()
 	m.peers.recordView(m.router.Ownership.Alive)
 	// Stop reporting a node that committed from outside the cluster, if that node is a member now.
 	m.health.forgetJoinedNonMember()
-	m.node.Env.Go(func() { m.TakeOver(memberLeft) })
+	m.node.Env.Go(func() { m.TakeOver(change) })
 }
 
-// TakeOver loads and publishes the stored blocks that this node owns, because a previous owner may not have published
-// its last commits. Unless a member has left, TakeOver first waits for the previous owners to finish their commits.
-func (m *Member) TakeOver(memberLeft bool) {
+// TakeOver loads and publishes the stored blocks that this node has gained, because a previous owner may not have
+// published its last commits. Unless a member has left, TakeOver first lets the previous owners finish their commits.
+func (m *Member) TakeOver(change router.ViewChange) {
 	if m.node.Role != node.RolePeer {
 		return
 	}
-	if !memberLeft {
+	if !change.MemberLeft {
 		running := m.node.Env.Sleep(partition.LateCommitWaitMs * time.Millisecond)
 		if !running {
 			return
@@ -124,15 +124,16 @@ func (m *Member) TakeOver(memberLeft bool) {
 	// A failed listing is not retried. Status messages show each node which placements it lacks, and the node then asks
 	// for those blocks.
 	if blocks, ok := m.store.ListBlocks(); ok {
-		m.LoadOwnedBlocks(blocks)
+		m.LoadOwnedBlocks(blocks, change.Merged)
 	}
 }
 
-// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns.
-func (m *Member) LoadOwnedBlocks(blocks []board.BlockID) {
+// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns. Blocks that are loaded already cost
+// nothing, unless recheck is set: they then look for commits of other nodes, and are published again.
+func (m *Member) LoadOwnedBlocks(blocks []board.BlockID, recheck bool) {
 	for _, b := range blocks {
 		if m.router.OwnsBlock(b) {
-			m.router.ToBlock(b, region.EnsureLoaded{Block: b})
+			m.router.ToBlock(b, region.EnsureLoaded{Block: b, SkipIfLoaded: !recheck})
 		}
 	}
 }
@@ -145,8 +146,7 @@ func (m *Member) ProcessResumed() {
 	}
 	m.router.ReloadOwned()
 	m.Rejoined()
-	const memberLeft = false // the nodes that took over still run, and may be committing
-	m.node.Env.Go(func() { m.TakeOver(memberLeft) })
+	m.node.Env.Go(func() { m.TakeOver(router.ViewChange{Merged: true}) })
 }
 
 // Rejoined is called when this node is a member again, after the other nodes took it for dead. Their shards have

@@ -10,8 +10,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// RegisterAgainMs is how long the other nodes get to learn of a membership change. After this time, sessions register
-// again with their user actors, because a new owner may not have known of the change at the first attempt.
+// RegisterAgainMs is how long the other nodes get to learn of a membership change. After this time, the sessions
+// whose shards have moved register again with their user actors.
 const RegisterAgainMs = 1500
 
 // ApplySettings installs rules as the node's settings, unless the node already has that version or a newer one. It
@@ -41,29 +41,38 @@ func (r *Router) ApplySettings(rules *partition.Rules) {
 	r.node.Log.Info("settings changed", "version", rules.Version(), "by", rules.Record.By, "why", rules.Record.Why)
 }
 
-// ApplyView passes the newest view to the actors, and reports whether a member has left. It also retires the regions
-// that this node has lost, and resends orphans. The node must have a network. Calls must not overlap.
-func (r *Router) ApplyView() (memberLeft bool) {
+// ViewChange says what a new view means for this node.
+type ViewChange struct {
+	MemberLeft bool // a member of the previous view is gone
+	// Merged says that a node has appeared that was already serving. It may have run any shard or region meanwhile.
+	Merged bool
+}
+
+// ApplyView passes the newest view to the actors. It also retires the regions that this node has lost, and resends
+// orphans. The node must have a network. Calls must not overlap.
+func (r *Router) ApplyView() ViewChange {
 	ownership := r.Ownership.(*clusterOwnership)
 	before, now := ownership.refresh()
-	memberLeft = now.lostMemberSince(before)
+	change := ViewChange{MemberLeft: now.lostMemberSince(before), Merged: now.hasServerBeyond(before)}
+	// A member that vanishes while it serves may only be cut off, and then takes everything over on its side.
+	contested := change.Merged || before.hasServerBeyond(now)
 	var movedShards []int
 	for shard, owner := range now.shards {
 		previousOwner := before.shards[shard]
 		r.node.Env.Send(r.Local.Shards[shard], user.ViewChanged{
 			Owned:      owner == r.node.Self.Address,
-			MemberLeft: memberLeft,
+			MemberLeft: change.MemberLeft,
+			Contested:  contested,
 			Handover:   now.alive[previousOwner] && previousOwner != r.node.Self.Address,
 		})
 		if owner != previousOwner {
 			movedShards = append(movedShards, shard)
-			r.ToSubscribers(feed.RegisterAgain{Shard: shard})
 		}
 	}
 	for id, pid := range r.AllRegions() {
 		if ownership.RegionOwner(id) != r.node.Self.Address {
 			r.retire(id, pid)
-		} else {
+		} else if contested {
 			r.node.Env.Send(pid, ViewChanged{})
 		}
 	}
@@ -71,14 +80,15 @@ func (r *Router) ApplyView() (memberLeft bool) {
 		r.remote.markOrphans(address)
 	}
 	r.resendOrphans(false /* includeResent */)
-	// The new owners may not have this view yet, so resend and register a second time later.
+	// The new owners may not have this view yet, so the orphans go a second time later. The sessions wait until then,
+	// which also lets the new owners load their shards first.
 	r.node.Env.After(RegisterAgainMs*time.Millisecond, func() {
 		r.resendOrphans(true /* includeResent */)
 		for _, shard := range movedShards {
 			r.ToSubscribers(feed.RegisterAgain{Shard: shard})
 		}
 	})
-	return memberLeft
+	return change
 }
 
 // RegisterSessionsAgain registers this node's sessions again with their user actors. Call it after the other nodes have

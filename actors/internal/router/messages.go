@@ -16,7 +16,7 @@ type RetireRegion struct{}
 // RulesChanged gives a region newer settings.
 type RulesChanged struct{ Rules *partition.Rules }
 
-// ViewChanged tells a region that the membership has changed.
+// ViewChanged tells a region that a node has come or gone that may also have run the region's blocks.
 type ViewChanged struct{}
 
 // ProcessResumed tells a shard that the process was frozen, so another node may have taken the shard over.

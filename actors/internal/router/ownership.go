@@ -1,6 +1,7 @@
 package router
 
 import (
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -51,6 +52,7 @@ type owners struct {
 	regions sync.Map             // board.RegionID -> the owner's address; filled on demand
 
 	alive        map[string]bool   // the members' addresses
+	serving      []string          // the addresses of the members that may own shards and regions
 	incarnations map[string]uint64 // the random ID of each member's process, by address
 }
 
@@ -69,6 +71,9 @@ func (c *clusterOwnership) refresh() (before, now *owners) {
 	for _, p := range c.network.Members() {
 		now.alive[p.Address] = true
 		now.incarnations[p.Address] = p.Incarnation
+		if p.Serving {
+			now.serving = append(now.serving, p.Address)
+		}
 	}
 	return c.known.Swap(now), now
 }
@@ -81,6 +86,11 @@ func (o *owners) lostMemberSince(before *owners) bool {
 		}
 	}
 	return false
+}
+
+// hasServerBeyond reports whether a node serves in this view, but is no member of the other view.
+func (o *owners) hasServerBeyond(other *owners) bool {
+	return slices.ContainsFunc(o.serving, func(address string) bool { return !other.alive[address] })
 }
 
 // restartedSince returns the addresses of the members that had another process in an earlier view.

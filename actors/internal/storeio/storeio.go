@@ -28,8 +28,9 @@ const (
 	// rowReadsMax is how many rows are read at once for user actors. More wait.
 	rowReadsMax = 256
 	// sessionReadsMax is how many rows are read at once for new sessions of users who have no running actor. These
-	// reads have their own queue, so that a crowd that reconnects delays no placement.
-	sessionReadsMax = 64
+	// reads have their own queue, so that a crowd that reconnects delays no placement. The limit is far below the
+	// store's own limit on concurrent reads, which these reads share with those for placements.
+	sessionReadsMax = 8
 	// blockCallsMax is how many loads, head checks and snapshot writes of blocks run at once. More wait.
 	blockCallsMax = 16
 )
