@@ -32,6 +32,7 @@ const (
 type pace struct {
 	timersLate, storeLate   hold  // the traces that the node reports to its peers
 	starving                timer // runs while the timers are typically slowMs late
+	waiting                 timer // runs while even the quickest probes of the store take slowMs
 	slow, starved, unstable hold  // the faults
 
 	inInterruption   bool // all peers were silent at the previous decision
@@ -55,7 +56,8 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	starves := starvingMs >= newsMs && (wasSlow || f.isHalf(f.healthyWithout(TimersLate)))
 	// A single node may be lucky with an uneven store, so the proof takes two.
 	quickStores := f.healthyWithout(StoreLate)
-	waitsForStore := f.StoreLatency.BestMs >= slowMs && quickStores >= 2 && f.isHalf(quickStores)
+	waitingMs := p.waiting.update(f.NowMs, f.StoreLatency.BestMs >= slowMs)
+	waitsForStore := waitingMs >= newsMs && quickStores >= 2 && f.isHalf(quickStores)
 	staysSlow := wasSlow && typicalMs >= slowMs
 	slow := p.slow.update(f.NowMs, starves || waitsForStore || staysSlow, slowHoldMs)
 	// A node that was starved needs time to read the records that it has missed.
