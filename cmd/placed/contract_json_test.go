@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/contract"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
 // TestReleasedJSON: scripts that read what placed prints with -o json still find their fields.
@@ -28,10 +29,14 @@ func TestReleasedJSON(t *testing.T) {
 	for i := range 3 {
 		place(t, guest, client.PostRequest{X: i, Y: 1, Colour: 3})
 	}
+	words := filepath.Join(t.TempDir(), "words.txt")
+	testfile.Write(t, words, "rat\n")
 	r.run("settings set", "--announcement", "Hello", "--announcement-until", "+1h", "--protect", "9,9,9,9", "--why", "a test",
 		"--newcomer-wait", "1s", "--connections-per-address", "500", "--requests-per-second", "5000",
-		"--sign-ins-per-hour", "5000", "--open-area", "0,0,150,150", "--private")
-	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test").(map[string]any)["plan"].([]any)
+		"--sign-ins-per-hour", "5000", "--open-area", "0,0,150,150", "--private",
+		"--curtain", "--projector-names-off", "--invites-only", "--blocked-words", words)
+	plan := r.run("settings plan add", "--at", "+1h", "--frozen", "--why", "a test", "--curtain",
+		"--projector-names-off", "--invites-only", "--blocked-words", words).(map[string]any)["plan"].([]any)
 	r.run("settings get")
 	r.run("settings history")
 	r.run("settings plan list")
@@ -56,6 +61,8 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("status")
 	r.run("verify")
 	r.run("cluster status")
+	// Some fields appear only with an edge, or with a faulty or stopped node. So take them from the type.
+	r.lines = append(r.lines, contract.JSONFields[board.ClusterReport]("ctl cluster status")...)
 	r.run("region list")
 	r.run("region top")
 	r.run("region size", "200", "--why", "a test")

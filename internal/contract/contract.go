@@ -1,6 +1,6 @@
 // Package contract checks that the released interface of placed stays compatible. That is its flags, environment
 // variables, routes, binary protocols, metrics, JSON, and the exported names of the Go packages.
-// The lists in testdata have one line for each promise of the releases up to 0.5.0. A later version may add lines,
+// The lists in testdata have one line for each promise of the releases up to 0.6.0. A later version may add lines,
 // but every old one must stay true. Only tests import this package. To add the entries of a new release, run:
 //
 //	make contract
