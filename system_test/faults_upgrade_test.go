@@ -31,6 +31,8 @@ import (
 var upgradeScenarios = []scenario{
 	{name: "rolling upgrade", run: fromPreviousRelease.onCassandra},
 	{name: "rolling upgrade with edges", run: fromPreviousRelease.withEdges},
+	{name: "rolling upgrade from 0.5.0", run: fromRelease050.onCassandra},
+	{name: "rolling upgrade from 0.5.0 with edges", run: fromRelease050.withEdges},
 	{name: "rolling upgrade from 0.4.0", run: fromRelease040.onCassandra},
 	{name: "rolling upgrade from 0.4.0 with edges", run: fromRelease040.withEdges},
 	{name: "rolling upgrade from 0.3.0", run: fromRelease030.onCassandra},
@@ -47,7 +49,8 @@ type upgrade struct {
 }
 
 var (
-	fromPreviousRelease = upgrade{from: "0.5.0"}
+	fromPreviousRelease = upgrade{from: "0.6.0"}
+	fromRelease050      = upgrade{from: "0.5.0"}
 	fromRelease040      = upgrade{from: "0.4.0"}
 	fromRelease030      = upgrade{from: "0.3.0"}
 	fromRelease020      = upgrade{from: "0.2.0", lacksRenames: true}
