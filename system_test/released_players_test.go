@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -58,10 +59,44 @@ func checkPublicAnswers(n *node, dir string, restored bool) {
 	checkSavedTurns(n, filepath.Join(dir, "public/turns.json"))
 }
 
-// checkRequests repeats the recorded requests of players in their order.
+// checkWithAndWithoutGuestList repeats the recorded requests of players. Then it turns the guest list off, and repeats
+// the requests of newcomers. The guest list refuses all newcomers, which would hide the other reasons for a refusal.
+func checkWithAndWithoutGuestList(n *node, dir string, restored bool) {
+	n.t.Helper()
+	checkRequests(n, dir, restored)
+	n.set("--invites-only=false")
+	eventually(n.t, waitTimeout, "a newcomer to be admitted", func() bool {
+		status, _ := n.signInAsPage("/api/v1/anonymous", "")
+		return status == http.StatusOK
+	})
+	repeatRequests(n, filepath.Join(dir, "public/newcomers.json"))
+}
+
+// checkDefences compares the protecting settings with the recorded ones, and repeats the requests of players.
+// Unlike jsonDiff, it also fails if a setting was off, and so omitted, but is now on.
+func checkDefences(n *node, dir string, restored bool) {
+	n.t.Helper()
+	want := readJSON[map[string]any](n.t, filepath.Join(dir, "settings.json"))
+	var got map[string]any
+	n.ctl(&got, "settings", "get")
+	for _, name := range []string{"curtain", "projector_names_off", "invites_only", "newcomer_wait_ms", "protected"} {
+		if !reflect.DeepEqual(got[name], want[name]) {
+			n.t.Errorf("the setting %s is %v, it was %v", name, got[name], want[name])
+		}
+	}
+	checkRequests(n, dir, restored)
+}
+
+// checkRequests repeats the recorded requests of players.
 func checkRequests(n *node, dir string, _ bool) {
 	n.t.Helper()
-	for _, r := range readJSON[[]recordedRequest](n.t, filepath.Join(dir, "public/requests.json")) {
+	repeatRequests(n, filepath.Join(dir, "public/requests.json"))
+}
+
+// repeatRequests sends the requests of a file in their order, and compares the answers.
+func repeatRequests(n *node, path string) {
+	n.t.Helper()
+	for _, r := range readJSON[[]recordedRequest](n.t, path) {
 		if strings.Contains(r.Path, "{epoch}") {
 			r.Path = strings.ReplaceAll(r.Path, "{epoch}", fmt.Sprintf("%016x", n.board().Epoch))
 		}
@@ -85,6 +120,7 @@ type recordedRequest struct {
 	Body         json.RawMessage
 	Token        string // empty for a stranger
 	ProxyUser    string `json:"proxy_user"` // the user whom a proxy names, in place of a token
+	Cookie       string // NAME=VALUE, or empty
 
 	Status int
 	Answer any    // the fields of a JSON answer that do not change with time; nil for other answers
@@ -98,6 +134,9 @@ func (r recordedRequest) diff(n *node) string {
 	header := []string{asPage + n.url, "Content-Type: application/json"}
 	if r.Token != "" {
 		header = append(header, "Authorization: Bearer "+r.Token)
+	}
+	if r.Cookie != "" {
+		header = append(header, "Cookie: "+r.Cookie)
 	}
 	if r.ProxyUser != "" {
 		header = append(header, "X-Forwarded-User: "+r.ProxyUser)

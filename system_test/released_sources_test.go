@@ -27,6 +27,12 @@ func (r release) openBackupInCassandra(t *testing.T) {
 	r.restore(t, append(keyspaceFlags(t, cassandratest.NewKeyspace()), "--create-schema")...)
 }
 
+func (r release) openBackupOverDataDir(t *testing.T) { r.restoreOverDataDir(t, "replaced") }
+
+func (r release) openExactBackupOverDataDir(t *testing.T) {
+	r.restoreOverDataDir(t, "replaced-exact", "--exact")
+}
+
 func (r release) openCopy(t *testing.T) { r.restoreCopy(t, "embedded") }
 
 func (r release) openEarlierCopy(t *testing.T) {
@@ -58,6 +64,15 @@ func (r release) restore(t *testing.T, storeFlags ...string) {
 	n := newNode(t, slices.Concat(r.flags, storeFlags)...)
 	n.run(append([]string{"restore", gunzipped(t, r.path("backup.tar.gz")), "--data-dir", n.dir}, storeFlags...)...)
 	r.check(n, "embedded", true)
+}
+
+// restoreOverDataDir restores the release's backup over the board in its data directory, and checks the result.
+func (r release) restoreOverDataDir(t *testing.T, answers string, flags ...string) {
+	n := newNode(t, r.flags...)
+	unpack(t, r.path("data-stopped.tar.gz"), n.dir)
+	backup := gunzipped(t, r.path("backup.tar.gz"))
+	n.run(append([]string{"restore", backup, "--yes", "--data-dir", n.dir}, flags...)...)
+	r.check(n, answers, true)
 }
 
 // restoreCopy restores the release's continuous backup into an empty data directory, and checks the keys and the board.

@@ -46,6 +46,9 @@ var (
 	fromKeyspace    = source{"keyspace", release.openKeyspace}
 	fromCopy        = source{"continuous backup", release.openCopy}
 	fromEarlierCopy = source{"continuous backup at an earlier time", release.openEarlierCopy}
+
+	overDataDir        = source{"backup over the board", release.openBackupOverDataDir}
+	exactlyOverDataDir = source{"backup over the board with --exact", release.openExactBackupOverDataDir}
 )
 
 var releases = []release{
@@ -122,6 +125,28 @@ var releases = []release{
 		sources:      []source{fromStopped, fromBackup},
 		flags:        []string{"--trusted-proxies", "127.0.0.1", "--sign-in-url", "https://board.example.org/in"},
 		env:          []string{sharedSessionKey},
+		checkPlayers: checkRequests,
+	},
+	{
+		name:         "0.6.0",
+		sources:      []source{fromKilled, fromBackup, fromKeyspace, fromCopy},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkWithAndWithoutGuestList,
+	},
+	{
+		name:         "0.6.0-cluster",
+		sources:      []source{fromCopy, fromEarlierCopy},
+		passphrase:   "only for this test board",
+		checkPlayers: checkWithAndWithoutGuestList,
+	},
+	{
+		name:         "0.6.0-restored",
+		sources:      []source{fromStopped, overDataDir, exactlyOverDataDir},
+		checkPlayers: checkDefences,
+	},
+	{
+		name:         "0.6.0-held",
+		sources:      []source{fromStopped},
 		checkPlayers: checkRequests,
 	},
 }

@@ -20,6 +20,7 @@ func TestReleasedKeyspaceOpens(t *testing.T) {
 		{version: "0.3.0", placements: 211, users: 7},
 		{version: "0.4.0", placements: 2490, users: 7},
 		{version: "0.5.0", placements: 2418, users: 8},
+		{version: "0.6.0", placements: 38, users: 7},
 	} {
 		t.Run(release.version, release.check)
 	}
