@@ -1098,6 +1098,8 @@ export type ClusterReport = {
     readonly faults?: readonly Fault[];
     /** @description Addresses of the nodes that were stopped within the last hour, and not replaced. */
     readonly stopped?: readonly string[];
+    /** @description What most nodes wait for, such as `processors` or `store`. No machine is at fault then. */
+    readonly overloaded?: readonly string[];
 };
 export type Fault = {
     /** @description Address of a node or a Cassandra host. That of a refused node has no port. */
