@@ -166,7 +166,7 @@ ifeq ($(SCENARIO),)
 	@SEEDS=$(SEEDS) .ci/system-test $(PART)
 else
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test-$(subst $() ,-,$(SCENARIO)).md' \
-		$(GO) test -tags integration -count=1 -v -timeout 4h -run '^TestFaults$$' ./system_test
+		$(GO) test -tags integration -count=1 -v -timeout 4h $(TESTFLAGS) -run '^TestFaults$$' ./system_test
 endif
 
 .PHONY: model-test

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -176,6 +177,10 @@ func (tr *trial) checkLinearizable(j *journals) {
 
 // chooseScenarios returns the scenarios that the environment asks for. By default, those are the short ones.
 func chooseScenarios(t *testing.T) (chosen []scenario) {
+	pattern, err := regexp.Compile("^(" + onlyScenario + ")$")
+	if err != nil {
+		t.Fatalf("the scenario must be a name or a regular expression: %v", err)
+	}
 	var names []string
 	for _, part := range slices.Sorted(maps.Keys(scenariosByPart)) {
 		for _, s := range scenariosByPart[part] {
@@ -183,7 +188,7 @@ func chooseScenarios(t *testing.T) (chosen []scenario) {
 			wanted := s.short || long
 			switch {
 			case onlyScenario != "":
-				wanted = s.name == onlyScenario
+				wanted = pattern.MatchString(s.name)
 			case onlyPart != "":
 				wanted = part == onlyPart
 			}
@@ -213,6 +218,7 @@ func TestFaults(t *testing.T) {
 			tr := &trial{t: t, name: s.name, stores: stores, began: time.Now()}
 			t.Logf("scenario %d of %d", i+1, len(chosen))
 			defer report.add(tr)
+			defer report.saveLogs(tr)
 			defer tr.progress()()
 			defer tr.checkAborted()
 			s.run(tr)

@@ -102,6 +102,20 @@ func (r *campaignReport) add(tr *trial) {
 	r.write()
 }
 
+// saveLogs writes the log of each node's latest run to logs/SCENARIO/, beside the report.
+func (r *campaignReport) saveLogs(tr *trial) {
+	if r.path == "" || tr.cluster == nil {
+		return
+	}
+	dir := filepath.Join(filepath.Dir(r.path), "logs", strings.ReplaceAll(anchor(tr.name), ":", ""))
+	tr.must(os.MkdirAll(dir, 0o755))
+	for _, n := range tr.cluster.nodes {
+		if n.process != nil {
+			writeFile(tr.t, filepath.Join(dir, fmt.Sprintf("node%d.log", tr.number(n))), n.log())
+		}
+	}
+}
+
 // verdict describes the result for each checked invariant. With short, it lists only the problems.
 func verdict(tr *trial, rec *recorder, short bool) string {
 	var all []string
