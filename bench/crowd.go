@@ -14,6 +14,8 @@ import (
 type crowdCommand struct {
 	binaryFlag
 	resultsFlag
+	storeFlags
+	DataDir   string        `help:"With --store=cassandra: a folder that keeps the nodes' logs." placeholder:"DIR"`
 	Sessions  int           `help:"Signed-in sessions that follow the whole board." default:"100000"`
 	Edges     int           `help:"Edges that hold the sessions; 0 for one node alone." default:"7"`
 	Rate      float64       `help:"Placements per second." default:"333"`
@@ -42,10 +44,18 @@ func (c *crowdCommand) validate() error {
 	if min(c.Edges, c.Visitors) < 0 {
 		return usageError(errors.New("--edges and --visitors must not be negative"))
 	}
-	survivors := max(1, c.Edges-1)
+	survivors, more := max(1, c.Edges-1), "--edges"
+	if c.Store != "pebble" || c.Nodes != 1 || c.DataDir != "" {
+		if c.Store != storeCassandra || c.Nodes < 3 || c.Listeners < 2 {
+			return usageError(errors.New("a cluster needs --store cassandra, and at least 3 --nodes and 2 --listeners"))
+		}
+		survivors, more = c.Nodes-1, "--nodes"
+	}
 	perNode := max((c.Sessions+c.Users+c.Listeners)/survivors, c.Visitors)
 	if limit := measure.FilesMax(); limit > 0 && perNode+nodeFilesSpare > limit {
-		return usageError(fmt.Errorf("a node would hold %d sessions, but a process may open only %d files: add --edges, or raise ulimit -n", perNode, limit))
+		return usageError(fmt.Errorf(
+			"a node would hold %d sessions, but a process may open only %d files: add %s, or raise ulimit -n",
+			perNode, limit, more))
 	}
 	return nil
 }
@@ -70,10 +80,16 @@ type crowdRun struct {
 type traffic struct{ deliveries, bytes int64 }
 
 func (c *crowdCommand) Run(ctx context.Context, out *output) (err error) {
+	if c.Store == storeCassandra {
+		c.Users, c.Visitors = max(c.Users, int(c.Rate*playerPause.Seconds())), 0
+	}
 	if err := c.validate(); err != nil {
 		return err
 	}
 	out.results = c.Results
+	if c.Store == storeCassandra {
+		return c.runOnCluster(ctx, out)
+	}
 	srv, err := (&targetFlags{Placed: c.Placed, Width: boardSide, Height: boardSide, Cooldown: crowdCooldown, edges: c.Edges}).open(ctx)
 	if err != nil {
 		return err

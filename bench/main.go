@@ -29,7 +29,7 @@ import (
 type commands struct {
 	Rehearsal rehearsalCommand `cmd:"" group:"operators" help:"Play the busiest hour of an event with every feature in use, and say whether this machine will do."`
 	Storm     stormCommand     `cmd:"" group:"operators" help:"Run a storm (many users placing tiles): measure rate and latency, and verify the board."`
-	Crowd     crowdCommand     `cmd:"" group:"operators" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads."`
+	Crowd     crowdCommand     `cmd:"" group:"operators" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads. With --store=cassandra, on a cluster."`
 	Watchers  watchersCommand  `cmd:"" group:"operators" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
 
 	Edge        edgeCommand        `cmd:"" group:"developers" help:"Compare the time to an acknowledgement through an edge and directly."`

@@ -61,6 +61,7 @@ func (f *targetFlags) open(ctx context.Context) (*server, error) {
 		node, err := target.Start(ctx, target.Options{
 			Binary: f.Placed, DataDir: f.DataDir, Store: f.Store, CassandraHosts: f.CassandraHosts, Keyspace: f.Keyspace,
 			Nodes: f.Nodes, Edges: f.edges, Cooldown: f.Cooldown, Width: f.Width, Height: f.Height, Flags: f.flags,
+			KeepLog: f.Nodes > 1,
 		})
 		if err != nil {
 			return nil, err

@@ -141,14 +141,18 @@ func (r *stormRun) sendLoad(ctx context.Context, usedCPU func() time.Duration, s
 	return errors.Join(err, backgroundErr)
 }
 
-// check sets r.checks.
-func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
-	r.checks = s.Ledger.Verdict(evidence)
-	r.checks = append(r.checks,
+// boardChecks checks that a storm's answers, the board and the listeners agree.
+func boardChecks(s *load.Storm, evidence ledger.Evidence, divergent []string, l load.ListenerStats) []measure.Check {
+	return append(s.Ledger.Verdict(evidence),
 		evidence.StaleCheck(),
 		measure.Zero("divergent boards", len(divergent), strings.Join(divergent[:min(len(divergent), 3)], "; ")),
-		measure.Zero("heartbeats that disagree with a mirror", int(r.listeners.Divergences), ""),
-		measure.Zero("placements never answered", s.Unanswered(), ""),
+		measure.Zero("heartbeats that disagree with a mirror", int(l.Divergences), ""),
+		measure.Zero("placements never answered", s.Unanswered(), ""))
+}
+
+// check sets r.checks.
+func (r *stormRun) check(s *load.Storm, evidence ledger.Evidence, divergent []string, events *history) {
+	r.checks = append(boardChecks(s, evidence, divergent, r.listeners),
 		measure.AtLeast("placements on the board within the measured time", float64(r.result.InWindow), 1, "%.0f"))
 	switch {
 	case r.flags.ClosedLoop:

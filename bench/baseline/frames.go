@@ -8,6 +8,7 @@ type frameCounter struct {
 	header [10]byte // the part of the next header received so far
 	have   uint8    // bytes in header
 	first  bool     // the next payload byte is the first of its frame
+	code   int      // of the close frame; 0 if it has none, or if a read ended within it
 }
 
 // Opcodes of RFC 6455.
@@ -46,6 +47,9 @@ func (c *frameCounter) feed(p []byte, data func(first byte), ping func()) (close
 			ping()
 		case opcodeClose:
 			closed = true
+			if length >= 2 && len(p) >= 2 {
+				c.code = int(binary.BigEndian.Uint16(p))
+			}
 		}
 	}
 	return closed
@@ -66,8 +70,11 @@ func (c *frameCounter) payloadLength() (length uint64, complete bool) {
 	}
 }
 
-// ClientFrame wraps a message below 126 bytes into a websocket frame, with a mask of zeros.
+// ClientFrame wraps a message below 64 KiB into a websocket frame, with a mask of zeros.
 func ClientFrame(message []byte) []byte {
 	const binaryFinal, masked = 0x82, 0x80
+	if n := len(message); n >= 126 {
+		return append([]byte{binaryFinal, masked | 126, byte(n >> 8), byte(n), 0, 0, 0, 0}, message...)
+	}
 	return append([]byte{binaryFinal, masked | byte(len(message)), 0, 0, 0, 0}, message...)
 }

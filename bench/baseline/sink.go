@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/board"
 )
 
 // sinkSocketsMax is the number of sockets per sink process, well below a limit of 20,000 open files.
@@ -24,12 +25,17 @@ type SinkConfig struct {
 	Hello       []byte   `json:"hello"`       // bytes to send after the handshake, already framed and masked
 	// Backoff is the longest wait before the first attempt to reopen a lost socket; 0 leaves it closed.
 	Backoff time.Duration `json:"backoff"`
+	// Pages makes the sockets join, time out and catch up as the page does (sink_page_linux.go). It needs a Backoff.
+	// Pages retry every failure, so OpenSinks does not wait for them.
+	Pages bool `json:"pages"`
 }
 
 // sinkCommand is each later line of standard input; every one is answered with a line of SinkStats.
 type sinkCommand struct {
-	Do    string `json:"do"`    // "stats"; "stop" and "resume" reading on the first Count sockets
+	Do    string `json:"do"`    // "stats"; "pages"; "stop" and "resume" reading on the first Count sockets
 	Count int    `json:"count"` // sockets concerned, from the first
+	// Shown has the sequences that pages show now, with the command "pages".
+	Shown map[board.ChunkID]uint64 `json:"shown,omitempty"`
 }
 
 // SinkStats counts what the sockets of a sink, or of several, received so far.
@@ -39,6 +45,13 @@ type SinkStats struct {
 	Bytes      int64  `json:"bytes"`      // everything after the handshake, framing included
 	Deliveries int64  `json:"deliveries"` // reads with at least one data frame; one write of the server may hold several
 	Error      string `json:"error"`      // a fatal error; empty if there is none
+
+	// Only pages fill the fields below.
+
+	ClosedAt  measure.Counts `json:"closedAt,omitempty"`  // Closed, by the node's address
+	ClosedFor measure.Counts `json:"closedFor,omitempty"` // Closed, by the reason
+	Failures  measure.Counts `json:"failures,omitempty"`  // failed attempts to join, by the reason
+	Repaired  int            `json:"repaired,omitempty"`  // chunks that returning pages have received
 }
 
 func (s *SinkStats) add(other SinkStats) {
@@ -46,6 +59,10 @@ func (s *SinkStats) add(other SinkStats) {
 	s.Closed += other.Closed
 	s.Bytes += other.Bytes
 	s.Deliveries += other.Deliveries
+	s.ClosedAt = s.ClosedAt.Plus(other.ClosedAt)
+	s.ClosedFor = s.ClosedFor.Plus(other.ClosedFor)
+	s.Failures = s.Failures.Plus(other.Failures)
+	s.Repaired += other.Repaired
 	s.Error = cmp.Or(s.Error, other.Error)
 }
 
@@ -75,7 +92,7 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 		}
 	}
 	stats, err := s.call(ctx, nil)
-	if err == nil && stats.Connected != config.Connections {
+	if err == nil && !config.Pages && stats.Connected != config.Connections {
 		err = fmt.Errorf("%d of %d sockets connected", stats.Connected, config.Connections)
 	}
 	if err != nil {
@@ -88,6 +105,20 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 // Stats returns the sum over all sinks.
 func (s *Sinks) Stats(ctx context.Context) (SinkStats, error) {
 	return s.call(ctx, sinkCommand{Do: "stats"})
+}
+
+// UpdatePages is like Stats, but first lets pages drop silent connections. Call it about once a second.
+// Pages decode no ordinary frames, so the caller passes the sequences that a real mirror of the board shows.
+func (s *Sinks) UpdatePages(ctx context.Context, shown map[board.ChunkID]uint64) (SinkStats, error) {
+	return s.call(ctx, sinkCommand{Do: "pages", Shown: shown})
+}
+
+// PIDs returns the IDs of the sink processes.
+func (s *Sinks) PIDs() (pids []int) {
+	for _, child := range s.children {
+		pids = append(pids, child.PID())
+	}
+	return pids
 }
 
 // StopReading stops reading the first count sockets of each process, so that their receive buffers fill up.
@@ -140,9 +171,11 @@ const sinkPollEvery = 10 * time.Millisecond
 
 // Close ends the processes and with them their sockets.
 func (s *Sinks) Close() error {
-	var first error
-	for _, child := range s.children {
-		first = cmp.Or(first, child.Close())
+	errs := make([]error, len(s.children))
+	var waits sync.WaitGroup
+	for i, child := range s.children {
+		waits.Go(func() { errs[i] = child.Close() })
 	}
-	return first
+	waits.Wait()
+	return cmp.Or(errs...)
 }

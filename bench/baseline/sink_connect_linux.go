@@ -46,10 +46,21 @@ func (s *sink) connect(number int, address string) error {
 	defer conn.Close() // the sink keeps a duplicate, which Go's poller does not watch
 	var rest []byte
 	if s.config.Path != "" {
-		if rest, err = s.handshake(conn, number); err != nil {
+		reader := bufio.NewReader(conn)
+		if err := s.upgrade(conn, reader, number, sinkConnectTimeout); err != nil {
 			return fmt.Errorf("handshake: %w", err)
 		}
+		if _, err := conn.Write(s.config.Hello); err != nil {
+			return fmt.Errorf("handshake: %w", err)
+		}
+		rest, _ = reader.Peek(reader.Buffered())
 	}
+	return s.adopt(conn, &socket{number: number}, rest)
+}
+
+// adopt gives the socket a duplicate of the connection's descriptor, and adds it to the epoll set.
+// rest is what has been read from the connection, but not handled.
+func (s *sink) adopt(conn net.Conn, socket *socket, rest []byte) error {
 	raw, err := conn.(*net.TCPConn).SyscallConn()
 	if err != nil {
 		return err
@@ -59,7 +70,8 @@ func (s *sink) connect(number int, address string) error {
 		if err != nil {
 			return err
 		}
-		return s.add(&socket{number: number, fd: duplicate}, rest)
+		socket.fd = duplicate
+		return s.add(socket, rest)
 	})
 }
 
@@ -80,8 +92,8 @@ func withDescriptor(raw syscall.RawConn, use func(fd int) error) error {
 	return errors.Join(err, useErr)
 }
 
-// handshake upgrades the connection and sends the first message. rest is what it has read beyond the HTTP response.
-func (s *sink) handshake(conn net.Conn, number int) (rest []byte, err error) {
+// upgrade makes the websocket's handshake. The timeout stays on the connection as its deadline.
+func (s *sink) upgrade(conn net.Conn, reader *bufio.Reader, number int, timeout time.Duration) error {
 	request := fmt.Sprintf("GET %s HTTP/1.1\r\nHost: %s\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"+
 		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n", s.config.Path, conn.RemoteAddr())
 	if s.config.Protocol != "" {
@@ -90,22 +102,18 @@ func (s *sink) handshake(conn net.Conn, number int) (rest []byte, err error) {
 	if len(s.config.Tokens) > 0 {
 		request += "Authorization: Bearer " + s.config.Tokens[number] + "\r\n"
 	}
-	if err := conn.SetDeadline(time.Now().Add(sinkConnectTimeout)); err != nil {
-		return nil, err
+	if err := conn.SetDeadline(time.Now().Add(timeout)); err != nil {
+		return err
 	}
 	if _, err := conn.Write([]byte(request + "\r\n")); err != nil {
-		return nil, err
+		return err
 	}
-	reader := bufio.NewReader(conn)
 	response, err := http.ReadResponse(reader, nil)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if response.StatusCode != http.StatusSwitchingProtocols {
-		return nil, fmt.Errorf("the server answered %s", response.Status)
+		return fmt.Errorf("the server answered %s", response.Status)
 	}
-	if _, err := conn.Write(s.config.Hello); err != nil {
-		return nil, err
-	}
-	return reader.Peek(reader.Buffered())
+	return nil
 }

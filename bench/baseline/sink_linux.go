@@ -33,12 +33,14 @@ type sink struct {
 	bytes      int64
 	deliveries int64
 	closed     int
+	pages      pages
 }
 
 type socket struct {
 	number int // within this process
 	fd     int
 	frames frameCounter
+	page   *page // nil without SinkConfig.Pages
 }
 
 // RunSink implements the hidden command `bench sink`. It reads a SinkConfig from in and connects. Then it answers each command with
@@ -49,7 +51,7 @@ func RunSink(in *os.File, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("sink: read its configuration: %w", err)
 	}
-	s := &sink{sockets: map[int32]*socket{}}
+	s := &sink{sockets: map[int32]*socket{}, pages: newPages()}
 	if err := json.Unmarshal(first, &s.config); err != nil {
 		return fmt.Errorf("sink: %w", err)
 	}
@@ -72,7 +74,9 @@ func RunSink(in *os.File, out io.Writer) error {
 }
 
 func (s *sink) connectAndReport(out io.Writer) error {
-	if err := s.connectAll(); err != nil {
+	if s.config.Pages {
+		go s.openPages()
+	} else if err := s.connectAll(); err != nil {
 		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
 	}
 	return s.handle(sinkCommand{Do: "stats"}, out)
@@ -119,6 +123,9 @@ func (s *sink) handle(command sinkCommand, out io.Writer) error {
 	switch command.Do {
 	case "stats":
 		return s.writeStats(out)
+	case "pages":
+		s.updatePages(command.Shown)
+		return s.writeStats(out)
 	case "stop":
 		events = 0
 	case "resume":
@@ -136,7 +143,10 @@ func (s *sink) handle(command sinkCommand, out io.Writer) error {
 }
 
 func (s *sink) writeStats(out io.Writer) error {
-	return json.NewEncoder(out).Encode(SinkStats{Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes, Deliveries: s.deliveries})
+	return json.NewEncoder(out).Encode(SinkStats{
+		Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes, Deliveries: s.deliveries,
+		ClosedAt: s.pages.closedAt, ClosedFor: s.pages.closedFor, Failures: s.pages.failures, Repaired: s.pages.repaired,
+	})
 }
 
 func (s *sink) read(fd int32, buffer []byte) {
@@ -166,6 +176,9 @@ func (s *sink) received(socket *socket, p []byte) {
 		func() { _, _ = unix.Write(socket.fd, pongFrame) }) // if the send buffer is full, the next ping will do
 	if delivered {
 		s.deliveries++
+		if socket.page != nil {
+			socket.page.heard, socket.page.held = time.Now(), s.pages.shown
+		}
 	}
 	if closed {
 		s.drop(socket)
@@ -188,7 +201,9 @@ func (s *sink) drop(socket *socket) {
 	delete(s.sockets, int32(socket.fd))
 	s.closed++
 	_ = unix.Close(socket.fd)
-	if s.config.Backoff > 0 {
+	if socket.page != nil {
+		s.pageDropped(socket)
+	} else if s.config.Backoff > 0 {
 		go s.reconnect(socket.number)
 	}
 }

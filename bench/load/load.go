@@ -28,6 +28,7 @@ const (
 	resendAfter      = 5 * time.Second        // without a final answer the same turn and nonce go out again
 	resendSweepEvery = 250 * time.Millisecond // how often to look for such placements
 	retryWaitMin     = 10 * time.Millisecond  // before a placement that was answered "busy" goes out again
+	pageRetryMsMin   = 500                    // the same in the page, which then waits up to twice as long
 	retryWaitMax     = 5 * time.Second
 	lateRetryMax     = 3 * time.Second // after an acceptance, its nonce is retried within this time
 	drainWait        = 15 * time.Second
@@ -42,6 +43,9 @@ type Config struct {
 	Cooldown    time.Duration
 	SavedTurns  int // of the board
 	Connections int // of each doubler; the others have one
+	// RefusalsMax is the number of transient refusals, such as "busy", at which a user gives a placement up.
+	// Until then, the user waits between attempts as the page does. With 0, users never give up.
+	RefusalsMax int
 	// Events replaces the plan's events in an open loop. They must be in time order. It may be nil.
 	Events iter.Seq[measure.Event]
 	// Wait paces the open loop; nil for measure.TimerWait.

@@ -43,7 +43,8 @@ type attempt struct {
 	firstSent   time.Duration
 	lastSent    time.Duration
 	inFlight    []int // copies without an answer, by connection
-	settled     bool  // its move no longer waits for it
+	refusals    int
+	settled     bool // its move no longer waits for it
 }
 
 // submit starts an event of the plan, or queues it if the user is busy.
@@ -222,11 +223,19 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now t
 		return
 	}
 	a.inFlight[connection]--
+	a.refusals++
+	limit := p.storm.config.RefusalsMax
+	givesUp := limit > 0 && a.refusals >= limit && a.inFlight[connection] == 0 // an unanswered copy may be recorded
 	alone := a.move.event.Act != measure.ActDouble
 	switch {
 	case a.settled || p.storm.ending.Load():
-	case alone && o.Code.Transient():
-		p.resendLater(a, o.WaitMs)
+	case alone && o.Code.Transient() && !givesUp:
+		waitMs := o.WaitMs
+		if limit > 0 {
+			waitMs = max(waitMs, pageRetryMsMin)
+			waitMs += int64(p.draws.Uint64() % uint64(waitMs))
+		}
+		p.resendLater(a, waitMs)
 	case alone && o.Code == board.CodeTurn && o.NextTurn != 0 && o.NextTurn != a.turn:
 		a.turn = o.NextTurn
 		p.resendLater(a, 0)

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/bench/load/ledger"
+	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/wire"
@@ -83,4 +85,40 @@ func (l *Listeners) ShownAt(chunk board.ChunkID, sequence uint64) (latest time.T
 		}
 	}
 	return latest, true
+}
+
+// Screens is like Fanout, but covers the listeners of all nodes. It ignores c.User and c.Timeline, and needs what
+// ShownAt needs. A placement that a listener has not got in a frame counts as arriving now.
+func (l *Listeners) Screens(answers *ledger.Ledger, c FanoutConfig) measure.Summary {
+	recorder, now := measure.NewRecorder(), time.Now()
+	for _, p := range answers.All {
+		if !p.Accepted() || p.Sent < c.From || p.Sent >= c.To {
+			continue
+		}
+		for i, one := range l.sessions {
+			if c.Listener != nil && !c.Listener(i) {
+				continue
+			}
+			at, ok := one.screen.shownAt(p.At.Chunk(), p.Sequence)
+			if !ok {
+				at = now
+			}
+			recorder.Record(0, at.Sub(c.Start.Add(p.Sent)))
+		}
+	}
+	return recorder.Summary()
+}
+
+// Shown returns the highest sequence of each chunk among the first listeners of all nodes.
+// It needs a board that is sent whole, and ListenOptions.Screens.
+func (l *Listeners) Shown() map[board.ChunkID]uint64 {
+	sequences := map[board.ChunkID]uint64{}
+	for _, one := range l.sessions[:min(l.nodes, len(l.sessions))] {
+		one.screen.mu.Lock()
+		for chunk, shown := range one.screen.shown {
+			sequences[chunk] = max(sequences[chunk], shown[len(shown)-1].sequence)
+		}
+		one.screen.mu.Unlock()
+	}
+	return sequences
 }

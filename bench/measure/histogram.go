@@ -91,7 +91,9 @@ type Latencies struct {
 	Lag      *Recorder
 	// Optional per-second figures, which include the warm-up.
 	Offered, Accepted *Timeline // by intended send time and by answer time
-	sent              atomic.Int64
+	// Until, if above 0, keeps events that are due from then on out of the histograms.
+	Until time.Duration
+	sent  atomic.Int64
 }
 
 // NewLatencies returns empty histograms for a run of this plan.
@@ -103,7 +105,7 @@ func NewLatencies(plan PlanConfig) *Latencies {
 // time from ready to sent is the generator's lag. All times count from the start of the run.
 func (l *Latencies) Sent(worker int, intended, ready, sent time.Duration) {
 	l.Offered.Add(intended, 0)
-	if !l.plan.Measured(intended) {
+	if !l.measured(intended) {
 		return
 	}
 	l.sent.Add(1)
@@ -113,11 +115,15 @@ func (l *Latencies) Sent(worker int, intended, ready, sent time.Duration) {
 // Answered records the final answer of an event.
 func (l *Latencies) Answered(worker int, intended, sent, answered time.Duration) {
 	l.Accepted.Add(answered, answered-intended)
-	if !l.plan.Measured(intended) {
+	if !l.measured(intended) {
 		return
 	}
 	l.Response.Record(worker, answered-intended)
 	l.Service.Record(worker, answered-sent)
+}
+
+func (l *Latencies) measured(intended time.Duration) bool {
+	return l.plan.Measured(intended) && (l.Until == 0 || intended < l.Until)
 }
 
 // MeasuredSent is the number of events sent after the warm-up.

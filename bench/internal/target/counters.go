@@ -16,6 +16,12 @@ func (n *Node) Requests(ctx context.Context) (map[string]int, error) {
 	return n.counters(ctx, "placed_http_requests_total", "route")
 }
 
+// Views returns how often the node's view of the cluster's members has changed.
+func (n *Node) Views(ctx context.Context) (int, error) {
+	counts, err := n.counters(ctx, "placed_cluster_view_changes_total")
+	return counts[""], err
+}
+
 // CassandraRequests returns how many requests the node has sent to Cassandra, by operation.
 func (n *Node) CassandraRequests(ctx context.Context) (map[string]int, error) {
 	return n.cassandraCounters(ctx, "op")
@@ -43,7 +49,7 @@ func (n *Node) counters(ctx context.Context, metric string, labels ...string) (m
 	}
 	sums := map[string]int{}
 	for line := range strings.Lines(text) {
-		if !strings.HasPrefix(line, metric+"{") {
+		if !strings.HasPrefix(line, metric+"{") && !strings.HasPrefix(line, metric+" ") {
 			continue
 		}
 		var values []string

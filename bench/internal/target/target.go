@@ -35,6 +35,7 @@ const (
 type Options struct {
 	Binary         string   // path of placed; empty: built from this module, which needs its source
 	DataDir        string   // empty: a temporary one, removed at the end
+	KeepLog        bool     // write the log to node.log in DataDir
 	Store          string   // pebble, cassandra or mem; empty for the program's own default
 	CassandraHosts []string // with the store cassandra
 	Keyspace       string   // with the store cassandra
@@ -124,7 +125,14 @@ func start(ctx context.Context, o Options, clusterFlags []string) (*Node, error)
 	if n.binary, err = Binary(ctx, o.Binary, work); err != nil {
 		return fail(err)
 	}
-	if n.log, err = os.Create(filepath.Join(work, "log")); err != nil {
+	logDir := work
+	if o.KeepLog {
+		logDir = n.DataDir
+	}
+	if err := os.MkdirAll(logDir, 0o700); err != nil {
+		return fail(err)
+	}
+	if n.log, err = os.Create(filepath.Join(logDir, "node.log")); err != nil {
 		return fail(err)
 	}
 	if err := n.Start(ctx); err != nil {

@@ -1,0 +1,215 @@
+package baseline
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// The page's timing, from client/web/src/engine/socket-sync.ts.
+const (
+	pageRepairPause   = 100 * time.Millisecond // between two requests
+	pageRepairTimeout = 5 * time.Second        // then the page asks for a chunk again
+	pageRetryMin      = 500 * time.Millisecond // after a Notice
+)
+
+// closeError is the close code of a websocket; 0 for none.
+type closeError int
+
+func (c closeError) Error() string {
+	if c == 0 {
+		return "closed without a code"
+	}
+	return fmt.Sprintf("closed with %d", int(c))
+}
+
+// joining is a page's connection until the page has caught up.
+type joining struct {
+	*page
+	conn       net.Conn
+	reader     *bufio.Reader
+	silenceMax time.Duration
+	subscribe  []byte                      // the framed message
+	behind     map[board.ChunkID]time.Time // when each chunk was last requested; nil before Base
+	sendAt     time.Time                   // when the next request is due; zero for never
+	repaired   int
+}
+
+// join connects a page to its node, subscribes, and repairs the chunks that are behind. Then the sink's loop takes over.
+func (s *sink) join(p *page) error {
+	conn, err := s.dialer().Dial("tcp4", p.address)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	j := &joining{page: p, conn: conn, reader: bufio.NewReader(conn), subscribe: s.config.Hello}
+	if err := s.upgrade(conn, j.reader, p.number, pageHelloTimeout); err != nil {
+		return err
+	}
+	var hello []byte
+	for hello == nil {
+		if hello, err = j.read(); err != nil {
+			return err
+		}
+	}
+	p.greeted = time.Now()
+	if j.silenceMax, err = s.silenceMax(hello); err != nil {
+		return err
+	}
+	if err := j.catchUp(); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	s.pages.repaired += j.repaired
+	p.held = s.pages.shown
+	s.mu.Unlock()
+	rest, _ := j.reader.Peek(j.reader.Buffered())
+	return s.adopt(conn, &socket{number: p.number, page: p}, rest)
+}
+
+// silenceMax returns how long a page waits for a message. It decodes only the sink's first Hello, to save time.
+func (s *sink) silenceMax(message []byte) (time.Duration, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.pages.silenceMax == 0 {
+		decoded, _ := wire.DecodeServer(message)
+		hello, ok := decoded.(*wire.Hello)
+		if !ok {
+			return 0, errors.New("the first message is no Hello")
+		}
+		s.pages.silenceMax = time.Duration(float64(hello.HeartbeatMs)*pageSilentHeartbeats) * time.Millisecond
+	}
+	return s.pages.silenceMax, nil
+}
+
+func (j *joining) catchUp() error {
+	j.sendAt = time.Now()
+	for j.behind == nil || len(j.behind) > 0 {
+		due := j.awaitRequestTime()
+		if err := j.conn.SetDeadline(j.heard.Add(j.silenceMax)); err != nil {
+			return err
+		}
+		step := j.receive
+		if due {
+			step = j.request
+		}
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitRequestTime waits until a request is due. It returns false if none is planned, or if input arrives first.
+func (j *joining) awaitRequestTime() bool {
+	if j.sendAt.IsZero() || j.conn.SetReadDeadline(j.sendAt) != nil {
+		return false
+	}
+	_, err := j.reader.Peek(1)
+	return errors.Is(err, os.ErrDeadlineExceeded)
+}
+
+// request sends the subscription, or after Base one batch of repairs.
+func (j *joining) request() error {
+	if j.behind == nil {
+		j.sendAt = time.Time{}
+		_, err := j.conn.Write(j.subscribe)
+		return err
+	}
+	now := time.Now()
+	var repair wire.Repair
+	for chunk, requested := range j.behind {
+		if len(repair.Chunks) < wire.RepairChunksMax && now.Sub(requested) >= pageRepairTimeout {
+			j.behind[chunk] = now
+			repair.Chunks = append(repair.Chunks, wire.ChunkAt{Chunk: chunk, Sequence: j.held[chunk]})
+		}
+	}
+	if len(repair.Chunks) == 0 {
+		j.sendAt = now.Add(pageRepairTimeout - pageRepairPause)
+		return nil
+	}
+	j.sendAt = now.Add(pageRepairPause)
+	_, err := j.conn.Write(ClientFrame(wire.AppendClient(nil, &repair)))
+	return err
+}
+
+// receive reads and handles one message.
+func (j *joining) receive() error {
+	message, err := j.read()
+	if err != nil || message == nil {
+		return err
+	}
+	if wire.IsFrame(message) {
+		return j.receiveFrame(message)
+	}
+	decoded, err := wire.DecodeServer(message)
+	if base, ok := decoded.(*wire.Base); ok {
+		j.behind, j.sendAt = map[board.ChunkID]time.Time{}, time.Now()
+		for _, at := range base.Chunks {
+			if at.Sequence > j.held[at.Chunk] {
+				j.behind[at.Chunk] = time.Time{}
+			}
+		}
+	}
+	if notice, ok := decoded.(*wire.Notice); ok && notice.RetryMs > 0 { // the node has dropped a request
+		j.sendAt = time.Now().Add(max(pageRetryMin, time.Duration(notice.RetryMs)*time.Millisecond))
+		for chunk := range j.behind {
+			j.behind[chunk] = time.Time{}
+		}
+	}
+	return err
+}
+
+func (j *joining) receiveFrame(message []byte) error {
+	var chunks []board.ChunkID
+	_, repair, err := wire.DecodeFrame(message, func(section *wire.Section) error {
+		chunks = append(chunks, section.Chunk)
+		return nil
+	})
+	for _, chunk := range chunks {
+		if repair && !j.behind[chunk].IsZero() {
+			delete(j.behind, chunk)
+			j.repaired++
+		}
+	}
+	return err
+}
+
+// read returns the next message. After a ping, which it answers, it returns nil.
+func (j *joining) read() ([]byte, error) {
+	var frame frameCounter
+	length, complete := uint64(0), false
+	for !complete {
+		next, err := j.reader.ReadByte()
+		if err != nil {
+			return nil, err
+		}
+		frame.header[frame.have] = next
+		frame.have++
+		length, complete = frame.payloadLength()
+	}
+	payload := make([]byte, length)
+	if _, err := io.ReadFull(j.reader, payload); err != nil {
+		return nil, err
+	}
+	switch frame.header[0] & 0x0f {
+	case opcodePing:
+		_, err := j.conn.Write(pongFrame)
+		return nil, err
+	case opcodeClose:
+		if length < 2 {
+			return nil, closeError(0)
+		}
+		return nil, closeError(binary.BigEndian.Uint16(payload))
+	}
+	j.heard = time.Now()
+	return payload, nil
+}

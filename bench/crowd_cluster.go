@@ -1,0 +1,288 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/placed-board/placed/bench/baseline"
+	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
+	"github.com/placed-board/placed/bench/load/ledger"
+	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+)
+
+const (
+	// playerPause is the shortest time between two placements of a player on a cluster. It is longer than an answer
+	// may take, so that slow answers do not lower the offered rate.
+	playerPause = 10 * time.Second
+	// pageRefusalsMax is the "busy" at which the page gives a placement up.
+	pageRefusalsMax = 4
+	// The run goes on after gatherTimeout if viewers are still missing at the start, or after the kill.
+	gatherTimeout = 90 * time.Second
+	// The final check of the board is repeated for auditTimeout while its requests fail.
+	auditTimeout = time.Minute
+	// progressEvery is the time between two lines of progress.
+	progressEvery = 10 * time.Second
+)
+
+// clusterCrowd is a run of the command crowd on a cluster. One storm lasts through all of its phases.
+type clusterCrowd struct {
+	*crowdRun
+	out       *output
+	begun     time.Time
+	monitor   *monitor
+	cassandra []int // process IDs
+	placing   *load.Storm
+	ended     atomic.Bool // ends the storm
+	answers   measure.Timeline
+	players   *load.Sessions
+	listeners *load.Listeners
+	killed    int // the index of the killed node
+
+	logged         time.Time // of the last line of progress
+	loggedAccepted int64
+}
+
+func (c *crowdCommand) runOnCluster(ctx context.Context, out *output) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	r := &clusterCrowd{crowdRun: &crowdRun{crowdCommand: c}, out: out, begun: time.Now()}
+	flags := targetFlags{
+		Placed: c.Placed, DataDir: c.DataDir, storeFlags: c.storeFlags,
+		Width: boardSide, Height: boardSide, Cooldown: crowdCooldown,
+	}
+	if r.server, err = flags.open(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, r.close(ctx)) }()
+	for i, node := range r.server.frontends {
+		r.logf("node %d: process %d, %s, admin %s, folder %s", i+1, node.PID(), node.URL, node.AdminURL, node.DataDir)
+	}
+	r.report = out.start(r.server.describe(), fmt.Sprintf(
+		"%d viewers, %d nodes on Cassandra, %g placements/s by %d players, %d listeners, steady for %v",
+		c.Sessions, c.Nodes, c.Rate, c.Users, c.Listeners, c.Duration))
+	r.latencies = r.report.AddTable("latency in the steady phase", measure.SummaryColumns(""))
+	r.cassandra = target.CassandraPIDs(ctx, c.CassandraHosts)
+	r.monitor = startMonitor(ctx, r.server.frontends)
+	if err := r.connectPlayers(ctx); err != nil {
+		return err
+	}
+	if err := r.connectViewers(ctx); err != nil {
+		return err
+	}
+	if err := r.play(ctx); err != nil { // bench itself has failed, or was interrupted
+		r.report.AddChecks(measure.Zero("steps that could not finish", 1, err.Error()))
+	}
+	r.logf("done")
+	return out.finish(r.report)
+}
+
+func (r *clusterCrowd) logf(format string, a ...any) {
+	now := time.Now()
+	r.out.logf("%s %3.0f s: %s", now.Format(time.TimeOnly), now.Sub(r.begun).Seconds(), fmt.Sprintf(format, a...))
+}
+
+// close kills the nodes, because handing their shards over one by one would only take time.
+func (r *clusterCrowd) close(ctx context.Context) error {
+	err := r.server.node.KillAll()
+	if r.players != nil {
+		r.players.Close()
+	}
+	if r.listeners != nil {
+		r.listeners.Close()
+	}
+	return errors.Join(err, r.disconnect(ctx), r.server.close())
+}
+
+// connectPlayers prepares the storm, and connects its players and listeners.
+func (r *clusterCrowd) connectPlayers(ctx context.Context) (err error) {
+	srv := r.server
+	plan := r.flags(r.Window, r.Duration).plan(srv)
+	plan.RetryShare = 0 // their refusals would hide those that players see
+	if err := plan.Validate(); err != nil {
+		return usageError(err)
+	}
+	longer := plan
+	longer.Duration += r.Window + time.Hour
+	events := func(yield func(measure.Event) bool) {
+		longer.Events()(func(e measure.Event) bool { return !r.ended.Load() && yield(e) })
+	}
+	r.placing = load.New(load.Config{Plan: plan, Events: events, Cooldown: srv.cooldown(), RefusalsMax: pageRefusalsMax})
+	r.placing.Latencies.Until, r.placing.Latencies.Accepted = r.Window+r.Duration, &r.answers
+
+	listening := load.ListenOptions{Balancer: srv.addresses(), Screens: true}
+	if r.listeners, err = load.Listen(ctx, srv.urls(), &srv.settings, r.Listeners, listening); err != nil {
+		return err
+	}
+	body, err := srv.api.Board(ctx)
+	if err != nil {
+		return fmt.Errorf("fetch the board: %w", err)
+	}
+	if len(body.Chunks) > 0 {
+		return errors.New("the keyspace holds a board already: name a new --keyspace")
+	}
+	playing := load.SessionOptions{Balancer: srv.addresses(), Tokens: signedTokens(r.Sessions, r.Users)}
+	r.players, err = load.OpenSessions(ctx, r.placing, srv.urls(), playing)
+	return err
+}
+
+func (r *clusterCrowd) connectViewers(ctx context.Context) error {
+	r.logf("connect the viewers")
+	config, err := sinkConfig(ctx, r.server, r.Sessions, false, "")
+	if err != nil {
+		return err
+	}
+	config.Path += "?groups=1"
+	config.Tokens, config.Backoff, config.Pages = signedTokens(0, r.Sessions), pageBackoff(r.Sessions), true
+	if r.sinks, err = baseline.OpenSinks(ctx, config, sinkArgs...); err != nil {
+		return err
+	}
+	r.logged = time.Now()
+	return r.watch(ctx, time.Now().Add(gatherTimeout), func(viewers baseline.SinkStats) bool {
+		return viewers.Connected == r.Sessions
+	})
+}
+
+// watch updates the viewers every second, until a time or until done returns true. done may be nil.
+func (r *clusterCrowd) watch(ctx context.Context, until time.Time, done func(baseline.SinkStats) bool) error {
+	for time.Now().Before(until) {
+		if err := sleep(ctx, min(time.Second, time.Until(until))); err != nil {
+			return err
+		}
+		viewers, err := r.sinks.UpdatePages(ctx, r.listeners.Shown())
+		if err != nil {
+			return err
+		}
+		if passed := time.Since(r.logged); passed >= progressEvery {
+			accepted := r.placing.Accepted()
+			r.logf("%.0f accepted/s, %d players wait, %d viewers; so far %d dropped, %d failed joins",
+				float64(accepted-r.loggedAccepted)/passed.Seconds(), r.placing.Unanswered(),
+				viewers.Connected, viewers.Closed, viewers.Failures.Total())
+			r.logged, r.loggedAccepted = time.Now(), accepted
+		}
+		if done != nil && done(viewers) {
+			break
+		}
+	}
+	return nil
+}
+
+// play runs the storm through the steady phase and the kill, and then checks the board.
+func (r *clusterCrowd) play(ctx context.Context) error {
+	r.logf("warm up")
+	r.placing.Begin()
+	placed := make(chan error, 1)
+	go func() { placed <- r.placing.Run(ctx) }()
+	err := r.holdSteady(ctx)
+	if err == nil {
+		err = r.killNode(ctx)
+	}
+	r.ended.Store(true)
+	r.logf("disconnect the viewers, and check the board")
+	if err := errors.Join(err, r.disconnect(ctx), <-placed); err != nil {
+		return err
+	}
+	checks := r.audit(ctx)
+	r.reportLatencies()
+	r.report.AddChecks(checks...)
+	r.logf("verify the journals")
+	r.report.AddChecks(r.server.verify(ctx)...)
+	return nil
+}
+
+// holdSteady measures the steady phase, and resizes the regions in its middle.
+func (r *clusterCrowd) holdSteady(ctx context.Context) error {
+	from := r.placing.Start().Add(r.Window)
+	resized := make(chan error, 1)
+	go func() { resized <- r.resizeRegions(ctx, from.Add(r.Duration/2)) }()
+	before, err := r.sampleAt(ctx, from)
+	if err != nil {
+		return err
+	}
+	r.logf("steady phase")
+	after, err := r.sampleAt(ctx, from.Add(r.Duration))
+	if err != nil {
+		return err
+	}
+	r.reportSteady(before, after)
+	if err := <-resized; err != nil {
+		r.report.AddChecks(measure.NotMeasured("resizing the regions", "succeeds", err.Error()))
+	}
+	return nil
+}
+
+func (r *clusterCrowd) resizeRegions(ctx context.Context, at time.Time) error {
+	if err := measure.TimerWait(ctx, at); err != nil {
+		return err
+	}
+	return r.monitor.retry(ctx, "resize the regions", func(ctx context.Context) error {
+		const side = 2 * board.BlockSize
+		current, err := r.server.admin.Settings(ctx)
+		if err != nil || current.RegionSize == side {
+			return err
+		}
+		patch := client.SettingsPatch{RegionSize: new(side)}
+		_, err = r.server.admin.ChangeSettings(ctx, current.Version, patch, "crowd")
+		return err
+	})
+}
+
+// killNode kills the jobs node, whose death costs the most, and waits until the rate and the viewers are back.
+// It first gives the last placements of the steady phase one window to finish.
+func (r *clusterCrowd) killNode(ctx context.Context) error {
+	srv := r.server
+	before, err := r.sampleAt(ctx, time.Now().Add(r.Window))
+	if err != nil {
+		return err
+	}
+	node := r.monitor.releaseJobsNode()
+	r.killed = slices.Index(srv.frontends, node)
+	survivor := srv.frontends[(r.killed+1)%r.Nodes]
+	srv.api = &client.API{URL: survivor.URL}
+	if srv.admin, err = survivor.Admin(); err != nil {
+		return err
+	}
+	r.logf("kill node %d", r.killed+1)
+	start := time.Now()
+	back := recovery{rate: r.Rate, window: r.Window, samples: []rateSample{{0, r.placing.Accepted()}}}
+	if err := node.Kill(); err != nil {
+		return err
+	}
+	err = r.watch(ctx, start.Add(gatherTimeout), func(viewers baseline.SinkStats) bool {
+		all := viewers.Connected == r.Sessions && viewers.Closed > before.viewers.Closed
+		back.observe(time.Since(start), r.placing.Accepted(), all)
+		return back.rateIsBack() && all
+	})
+	if err != nil {
+		return err
+	}
+	after, err := r.sampleAt(ctx, time.Now())
+	if err != nil {
+		return err
+	}
+	r.reportKill(before, after, &back)
+	return nil
+}
+
+// audit compares the answers with the board and the listeners.
+func (r *clusterCrowd) audit(ctx context.Context) []measure.Check {
+	ctx, cancel := context.WithTimeout(ctx, auditTimeout+catchUpTimeout)
+	defer cancel()
+	for failures := 0; ; failures++ {
+		audit, err := r.placing.Audit(ctx, r.server.api, r.listeners, catchUpTimeout)
+		if err == nil {
+			r.count("auditFailedRequests", "failed requests of the final check", failures)
+			evidence := ledger.Evidence{After: audit.After, Stale: audit.Stale, Sole: true}
+			return boardChecks(r.placing, evidence, audit.Divergent, r.listeners.Stats())
+		}
+		if sleep(ctx, time.Second) != nil {
+			return []measure.Check{measure.NotMeasured("lost and extra tiles", "0", err.Error())}
+		}
+	}
+}
