@@ -1,5 +1,5 @@
 // Package system tests real placed processes on real stores. Simulated users place tiles while a test kills processes, cuts the network
-// or stops the store. Then the test checks the invariants I1 to I10 of ARCHITECTURE.md. Begin reading at kill_test.go, then faults_test.go.
+// or stops the store. Then the test checks the invariants I1 to I11 of ARCHITECTURE.md. Begin reading at kill_test.go, then faults_test.go.
 //
 // # The fault campaign
 //
@@ -15,6 +15,7 @@
 //
 // The fault table (table_test.go) makes one scenario for each kind of machine and each fault. It also checks I10.
 // A new fault of a single machine belongs there.
+// Overloads that all machines share are in table_shared_test.go, and their judge checks I11.
 //
 // All tests here have the build tag integration. `make test-processes` runs the short scenarios.
 // `make system-test` runs all, in the parts that docs/contributing/long-tests.md lists.

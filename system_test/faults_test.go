@@ -27,13 +27,14 @@ type scenario struct {
 
 // scenariosByPart has all scenarios, under the part of `make system-test` that runs them.
 var scenariosByPart = map[string][]scenario{
-	"processes":  slices.Concat(ownerScenarios, processScenarios),
-	"network":    slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
-	"cassandra":  storeScenarios,
-	"upgrades":   upgradeScenarios,
-	"kubernetes": kubernetesScenarios,
-	"table":      quickCells(),
-	"table-ring": ringCells(),
+	"processes":    slices.Concat(ownerScenarios, processScenarios),
+	"network":      slices.Concat(networkScenarios, edgeScenarios, overloadScenarios),
+	"cassandra":    storeScenarios,
+	"upgrades":     upgradeScenarios,
+	"kubernetes":   kubernetesScenarios,
+	"table":        quickCells(),
+	"table-ring":   ringCells(),
+	"table-shared": sharedScenarios(),
 }
 
 var (
@@ -63,6 +64,8 @@ type trial struct {
 	bounded bool
 	// figures is the trial's row in the fault table, if it has checked I10.
 	figures string
+	// sharedFigures is its row in the table of shared overloads, if it has checked I11.
+	sharedFigures string
 }
 
 // faultNote is a fault and when it was, as time since the trial began.

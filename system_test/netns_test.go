@@ -159,6 +159,13 @@ func (w *network) cut(drops ...drop) {
 	}
 }
 
+// setSwitch sets the bridge "up" or "down". While the bridge is down, it silently drops all packets.
+func (w *network) setSwitch(state string) {
+	if _, err := tryCommand("", "ip", "-n", networkName(w.number)+"hub", "link", "set", "switch", state); err != nil {
+		w.t.Error(err)
+	}
+}
+
 // networkNames matches the namespaces and devices of test networks.
 var networkNames = regexp.MustCompile(`\bplnet(\d+)(hub|n\d+)?\b`)
 

@@ -26,6 +26,7 @@ type painter struct {
 	mirror bool
 
 	placed atomic.Int64 // acceptances
+	sentAt atomic.Int64 // when the newest placement was first sent, in Unix milliseconds
 	state  atomic.Pointer[string]
 }
 
@@ -59,9 +60,18 @@ func (s *storm) newUser(i int) *painter {
 }
 
 func (s *storm) dialUser(u *painter, o client.Options) *client.Session {
+	return s.dial(s.userOptions(u, o))
+}
+
+// userOptions returns o with the user's name, and with a hook that records the answers.
+func (s *storm) userOptions(u *painter, o client.Options) client.Options {
 	o.Name = string(u.name)
 	account := s.recorder.Account(u.name)
+	onPlaced := o.Hooks.OnPlaced
 	o.Hooks.OnPlaced = func(a board.PlaceOutcome) {
+		if onPlaced != nil {
+			onPlaced(a)
+		}
 		// Place picks its own nonce, which the ledger learns from an acceptance or when Place returns. Until then, Place may retry a refusal.
 		if a.Verdict == board.VerdictAccepted {
 			account.Sent(ledger.Placement{Turn: a.Turn, Nonce: a.Nonce, At: a.At, Colour: a.Colour})
@@ -70,7 +80,7 @@ func (s *storm) dialUser(u *painter, o client.Options) *client.Session {
 			s.recorder.recordAnswer(u.name, a)
 		}
 	}
-	return s.dial(o)
+	return o
 }
 
 // place places tiles until ctx ends, and records them and their answers.
@@ -136,6 +146,7 @@ func (s *storm) placeOne(u *painter) (board.PlaceOutcome, error) {
 	defer cancel()
 	sent := time.Since(s.recorder.began)
 	u.setActivity("waiting up to %v for the answer to %v", answerTimeout, at)
+	u.sentAt.Store(time.Now().UnixMilli())
 	o, err := u.first.Place(ctx, at, colour)
 	p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
 	if err != nil {

@@ -24,15 +24,16 @@ const balancerRise = 2 * time.Second
 
 // startHAProxy runs docs/proxy/haproxy.cfg for the given servers, and returns its address.
 // Without a file with a certificate and its key, HAProxy speaks plain HTTP.
-func startHAProxy(t *testing.T, certificate string, servers []string) (address string, _ *testprocess.Process) {
+func startHAProxy(t *testing.T, certificate string, servers []string, connections int) (string, *testprocess.Process) {
 	t.Helper()
-	address = testport.System.Free(t)
+	address := testport.System.Free(t)
 	bind := address
 	if certificate != "" {
 		bind += " ssl crt " + certificate
 	}
 	args, err := testcache.HAProxy(testcache.BalancerOptions{
-		Config: readFile(t, "../docs/proxy/haproxy.cfg"), Dir: t.TempDir(), Bind: bind, Nodes: servers, Connections: 400,
+		Config: readFile(t, "../docs/proxy/haproxy.cfg"), Dir: t.TempDir(), Bind: bind, Nodes: servers,
+		Connections: connections,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +51,7 @@ func TestHAProxy(t *testing.T) {
 	pair := testcert.Written(t, t.TempDir())
 	certificate := filepath.Join(t.TempDir(), "board.pem")
 	writeFile(t, certificate, readFile(t, pair.CertFile)+readFile(t, pair.KeyFile))
-	address, _ := startHAProxy(t, certificate, []string{hostOf(o.url), hostOf(edge.url)})
+	address, _ := startHAProxy(t, certificate, []string{hostOf(o.url), hostOf(edge.url)}, 400)
 	balancer := &node{t: t, url: "https://" + address}
 	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 	transport := &http.Transport{TLSClientConfig: pair.Trust(), DialContext: dialer.DialContext}

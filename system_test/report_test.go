@@ -30,6 +30,7 @@ type campaignReport struct {
 
 	mu      sync.Mutex // guards the fields below
 	cells   []string   // rows of the fault table
+	shared  []string   // rows of the table of shared overloads
 	failed  int
 	skipped int
 	rows    []string // of the table of scenarios
@@ -41,7 +42,7 @@ func newCampaignReport(t *testing.T) *campaignReport {
 }
 
 // invariants are the promises of ARCHITECTURE.md that a trial checks.
-var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"}
+var invariants = []string{"I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10", "I11"}
 
 // add records a finished trial.
 func (r *campaignReport) add(tr *trial) {
@@ -49,6 +50,9 @@ func (r *campaignReport) add(tr *trial) {
 	defer r.mu.Unlock()
 	if tr.figures != "" {
 		r.cells = append(r.cells, tr.figures)
+	}
+	if tr.sharedFigures != "" {
+		r.shared = append(r.shared, tr.sharedFigures)
 	}
 	outcome := "passed"
 	switch {
@@ -125,7 +129,7 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 			all = append(all, fmt.Sprintf("%s **violated** (%d)", i, n))
 		case !tr.checked:
 			all = append(all, i+" not checked")
-		case i == "I7" && !tr.bounded, i == "I10" && tr.figures == "": // not checked
+		case i == "I7" && !tr.bounded, i == "I10" && tr.figures == "", i == "I11" && tr.sharedFigures == "": // not checked
 		case !short:
 			all = append(all, i+" holds")
 		}
@@ -133,6 +137,8 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 	switch {
 	case len(all) == 0 && tr.figures != "":
 		return "I1 to I10 hold"
+	case len(all) == 0 && tr.sharedFigures != "":
+		return "I1 to I6, I8, I9 and I11 hold"
 	case len(all) == 0 && tr.bounded:
 		return "I1 to I9 hold"
 	case len(all) == 0:
@@ -167,15 +173,15 @@ func (r *campaignReport) summary() string {
 	return fmt.Sprintf("%d scenarios in %v, %d failed, %d skipped.\n\n", len(r.rows), time.Since(r.began).Round(time.Second), r.failed, r.skipped) +
 		"| scenario | outcome | took | placements sent | accepted | unknown | faults | longest without an acceptance | invariants |\n" +
 		"| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n" + strings.Join(r.rows, "\n") + "\n" +
-		r.faultTable()
+		sortedTable(figuresHeader, r.cells) + sortedTable(sharedFiguresHeader, r.shared)
 }
 
-// faultTable returns the measured times of the cells so far.
-func (r *campaignReport) faultTable() string {
-	if len(r.cells) == 0 {
+// sortedTable returns a table of figures, or "" if it has no rows.
+func sortedTable(header string, rows []string) string {
+	if len(rows) == 0 {
 		return ""
 	}
-	return "\n" + figuresHeader + strings.Join(slices.Sorted(slices.Values(r.cells)), "\n") + "\n"
+	return "\n" + header + strings.Join(slices.Sorted(slices.Values(rows)), "\n") + "\n"
 }
 
 // end prints the summary.

@@ -152,21 +152,26 @@ func (s *storm) awaitUsersNotOn(n *node) {
 // awaitUsers waits until each of the users has had another placement accepted.
 func (s *storm) awaitUsers(users []*painter) {
 	s.t.Helper()
+	if why := stuckUser(users, waitTimeout); why != "" {
+		s.violated("I9", "after %v %s", waitTimeout, why)
+		s.t.FailNow()
+	}
+}
+
+// stuckUser describes a user who has no further placement accepted within the timeout. It returns "" if all have one.
+func stuckUser(users []*painter, timeout time.Duration) string {
 	was := make([]int64, len(users))
 	for i, u := range users {
 		was[i] = u.placed.Load()
 	}
-	if why := poll(waitTimeout, func() string {
+	return poll(timeout, func() string {
 		for i, u := range users {
 			if u.placed.Load() == was[i] {
 				return fmt.Sprintf("%s has not placed again: %s", u.name, u.activity())
 			}
 		}
 		return ""
-	}); why != "" {
-		s.violated("I9", "after %v %s", waitTimeout, why)
-		s.t.FailNow()
-	}
+	})
 }
 
 // awaitReconnected waits until every session is connected to the process that runs now.

@@ -123,11 +123,14 @@ func (s *site) freeze() func() {
 	return func() { s.signal(syscall.SIGCONT) }
 }
 
-func (s *site) slowDown() func() {
+func (s *site) slowDown() func() { return s.starve(s.signal) }
+
+// starve slows down the process that gets the signals.
+func (s *site) starve(signal func(syscall.Signal)) func() {
 	return s.repeat(func(ctx context.Context) {
-		thaw := s.freeze()
+		signal(syscall.SIGSTOP)
 		load.Sleep(ctx, slowStop)
-		thaw()
+		signal(syscall.SIGCONT)
 		load.Sleep(ctx, slowRun)
 	})
 }

@@ -25,21 +25,31 @@ const (
 	trollColour board.Colour = 5
 )
 
+// The three things that the host hides.
+const (
+	privateBoard = "the private board"
+	removedGroup = "the removed group"
+	clearedTiles = "the cleared tiles"
+)
+
 // trollArea is where the troll paints. It has as many tiles as the founder of a group needs.
 var trollArea = board.Rect{X: 0, Y: 240, Width: 5, Height: 1}
 
 // host is the host of a cell's event. During the fault, the host deals with a troll, and makes the board private.
 type host struct {
 	*site
-	troll      *client.Session
-	group      board.GroupID // founded by the troll
-	planDue    time.Time
-	strangerAt atomic.Int64 // when a stranger's websocket last got a tile, in Unix milliseconds
+	troll       *client.Session
+	group       board.GroupID // founded by the troll
+	planDue     time.Time
+	readTimeout time.Duration        // of one request; a change may take twice as long
+	hiddenAt    map[string]time.Time // when a node confirmed that it hides each thing
+	strangerAt  atomic.Int64         // when a stranger's websocket last got a tile, in Unix milliseconds
 }
 
 // prepareEvent lets the troll paint, seats a stranger at every node, and stores the plans.
 func prepareEvent(s *site) *host {
 	h := &host{site: s, troll: s.witness.connect(client.Options{Name: trollName})}
+	h.readTimeout, h.hiddenAt = probeTimeout, map[string]time.Time{}
 	for x := range trollArea.Width {
 		s.must(s.placeAs(s.t.Context(), h.troll, board.Point{X: x, Y: trollArea.Y}, trollColour))
 	}
@@ -71,7 +81,7 @@ func prepareEvent(s *site) *host {
 func (h *host) insist(what string, request func(context.Context) error) {
 	h.t.Helper()
 	why := poll(waitTimeout, func() string {
-		ctx, cancel := context.WithTimeout(h.t.Context(), 2*probeTimeout)
+		ctx, cancel := context.WithTimeout(h.t.Context(), 2*h.readTimeout)
 		defer cancel()
 		if err := request(ctx); err != nil {
 			<-time.After(probeEvery)
@@ -107,16 +117,19 @@ func (h *host) setPrivate(private bool) {
 func (h *host) act() {
 	admin := h.witness.admin()
 	h.setPrivate(true)
+	h.hiddenAt[privateBoard] = time.Now()
 	h.insist("remove a group", func(ctx context.Context) error {
 		if groups, err := admin.Groups(ctx, ""); err == nil && len(groups) == 0 {
 			return nil // an attempt that timed out has worked
 		}
 		return admin.RemoveGroup(ctx, h.group, "fault table")
 	})
+	h.hiddenAt[removedGroup] = time.Now()
 	h.insist("clear tiles", func(ctx context.Context) error {
 		_, err := admin.Clear(ctx, trollArea, "fault table")
 		return err
 	})
+	h.hiddenAt[clearedTiles] = time.Now()
 	h.insist("ban", func(ctx context.Context) error {
 		_, err := admin.Ban(ctx, trollName, board.BannedForever, "fault table")
 		return err
@@ -126,7 +139,7 @@ func (h *host) act() {
 // exposed returns which of the three things that the host hides a node shows.
 func (h *host) exposed(ctx context.Context, n *node) (shown []string) {
 	get := func(path string, lines ...string) *httpResult {
-		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+		ctx, cancel := context.WithTimeout(ctx, h.readTimeout)
 		defer cancel()
 		result, err := tryRequest(ctx, http.DefaultClient, http.MethodGet, n.url+path, "", lines...)
 		if err != nil || result.status != http.StatusOK {
@@ -136,17 +149,17 @@ func (h *host) exposed(ctx context.Context, n *node) (shown []string) {
 	}
 	member := "Authorization: Bearer " + h.storm.users[0].first.Token()
 	if get("/api/v1/board") != nil {
-		shown = append(shown, "the private board")
+		shown = append(shown, privateBoard)
 	}
 	if get(fmt.Sprint("/api/v1/groups/", h.group), member) != nil {
-		shown = append(shown, "the removed group")
+		shown = append(shown, removedGroup)
 	}
 	if result := get("/api/v1/board", member); result != nil {
 		body, err := wire.DecodeBoard(result.body)
 		h.must(err)
 		chunk := chunksOf(h.t, body)[board.Point{X: trollArea.X, Y: trollArea.Y}.Chunk()]
 		if chunk != nil && slices.Contains(chunk.Tiles[:], trollColour) {
-			shown = append(shown, "the cleared tiles")
+			shown = append(shown, clearedTiles)
 		}
 	}
 	return shown

@@ -89,7 +89,7 @@ func (j *judge) watchFault() {
 
 	var newcomers sync.WaitGroup
 	for i := range int(judgedFor.Seconds()) {
-		newcomers.Go(func() { j.checkNewcomer(i) })
+		newcomers.Go(func() { j.checkNewcomer("I10", i) })
 		load.Sleep(j.t.Context(), time.Second)
 	}
 	newcomers.Wait()

@@ -52,7 +52,7 @@ func (s *site) placeAs(ctx context.Context, session *client.Session, at board.Po
 }
 
 // checkNewcomer lets somebody come through the balancer, sign in and place a tile. Every regular player must see it.
-func (s *site) checkNewcomer(number int) {
+func (s *site) checkNewcomer(invariant string, number int) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), tileWithin)
 	defer cancel()
 	at := board.Point{X: number * 29 % 300, Y: newcomerRow} // in all blocks of the row
@@ -62,7 +62,7 @@ func (s *site) checkNewcomer(number int) {
 		err = s.placeAs(ctx, session, at, newcomerColour)
 	}
 	if err != nil {
-		s.storm.violated("I10", "newcomer %d got no tile within %v: %v", number, tileWithin, err)
+		s.storm.violated(invariant, "newcomer %d got no tile within %v: %v", number, tileWithin, err)
 		return
 	}
 	why := poll(tileWithin, func() string {
@@ -75,7 +75,7 @@ func (s *site) checkNewcomer(number int) {
 		return ""
 	})
 	if why != "" {
-		s.storm.violated("I10", "after %v, the tile of newcomer %d has not reached %s", tileWithin, number, why)
+		s.storm.violated(invariant, "after %v, the tile of newcomer %d has not reached %s", tileWithin, number, why)
 	}
 }
 
