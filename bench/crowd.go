@@ -145,13 +145,7 @@ func (r *crowdRun) storm(ctx context.Context, label string, flags *stormFlags, b
 	if err != nil {
 		return nil, err
 	}
-	var invariants []measure.Check
-	for _, check := range run.checks {
-		if check.Invariant {
-			invariants = append(invariants, check)
-		}
-	}
-	r.invariants = append(r.invariants, invariants)
+	r.invariants = append(r.invariants, run.invariants())
 	r.latencies.AddSummary("acknowledgement, "+label, run.latencies.Response.Summary())
 	r.latencies.AddSummary("placement to screen, "+label, run.fanout)
 	return run, nil

@@ -25,8 +25,6 @@ const (
 	pageRefusalsMax = 4
 	// The run goes on after gatherTimeout if viewers are still missing at the start, or after the kill.
 	gatherTimeout = 90 * time.Second
-	// The final check of the board is repeated for auditTimeout while its requests fail.
-	auditTimeout = time.Minute
 	// progressEvery is the time between two lines of progress.
 	progressEvery = 10 * time.Second
 )
@@ -272,17 +270,11 @@ func (r *clusterCrowd) killNode(ctx context.Context) error {
 
 // audit compares the answers with the board and the listeners.
 func (r *clusterCrowd) audit(ctx context.Context) []measure.Check {
-	ctx, cancel := context.WithTimeout(ctx, auditTimeout+catchUpTimeout)
-	defer cancel()
-	for failures := 0; ; failures++ {
-		audit, err := r.placing.Audit(ctx, r.server.api, r.listeners, catchUpTimeout)
-		if err == nil {
-			r.count("auditFailedRequests", "failed requests of the final check", failures)
-			evidence := ledger.Evidence{After: audit.After, Stale: audit.Stale, Sole: true}
-			return boardChecks(r.placing, evidence, audit.Divergent, r.listeners.Stats())
-		}
-		if sleep(ctx, time.Second) != nil {
-			return []measure.Check{measure.NotMeasured("lost and extra tiles", "0", err.Error())}
-		}
+	audit, failures, err := auditPatiently(ctx, r.server, r.placing, r.listeners)
+	r.count("auditFailedRequests", "failed requests of the final check", failures)
+	if err != nil {
+		return []measure.Check{measure.NotMeasured("lost and extra tiles", "0", err.Error())}
 	}
+	evidence := ledger.Evidence{After: audit.After, Stale: audit.Stale, Sole: true}
+	return boardChecks(r.placing, evidence, audit.Divergent, r.listeners.Stats())
 }

@@ -34,9 +34,10 @@ type stormCommand struct {
 	targetFlags
 	resultsFlag
 	reportFlag
-	LatencyLimits bool   `help:"Check acknowledgement latency: p50 within two fsyncs plus 1 ms, p99 within 20 ms. With --store=cassandra: p99 within three times that of two conditional inserts, over --pairs runs."`
-	CPUProfile    string `help:"File for a CPU profile of bench itself, to see what the load generator costs." placeholder:"FILE"`
-	Pairs         int    `help:"Alternate a baseline (echo server or conditional inserts) with a closed-loop storm this many times, and check the median ratio." default:"0"`
+	LatencyLimits bool    `help:"Check acknowledgement latency: p50 within two fsyncs plus 1 ms, p99 within 20 ms. With --store=cassandra: p99 within three times that of two conditional inserts, over --pairs runs."`
+	CPUProfile    string  `help:"File for a CPU profile of bench itself, to see what the load generator costs." placeholder:"FILE"`
+	Pairs         int     `help:"Alternate a baseline (echo server or conditional inserts) with a closed-loop storm this many times, and check the median ratio." default:"0"`
+	Overload      float64 `help:"On a cluster: measure the capacity, then offer N times that rate." placeholder:"N"`
 }
 
 const doublersDefaultMax = 20
@@ -92,8 +93,11 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	if c.Pairs > 0 && c.Report != "" {
 		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
+	if c.Overload != 0 && (!(c.Overload >= 1) || c.Nodes < 2 || c.Pairs > 0 || c.LatencyLimits) {
+		return usageError(errors.New("--overload must be at least 1, with several --nodes and no --pairs or --latency-limits"))
+	}
 	ackPairs := c.LatencyLimits && c.startsOnCassandra()
-	c.ClosedLoop = c.ClosedLoop || (c.Pairs > 0 && !ackPairs)
+	c.ClosedLoop = c.ClosedLoop || c.Overload > 0 || (c.Pairs > 0 && !ackPairs)
 	if c.Pairs > 0 && !c.startsOnCassandra() {
 		c.Listeners = min(c.Listeners, 1) // the checks need one
 	}
@@ -116,6 +120,8 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	}
 	defer func() { err = errors.Join(err, stopProfile()) }()
 	switch {
+	case c.Overload > 0:
+		err = errors.Join(c.runOverload(ctx, srv, report, out), srv.node.KillAll()) // a handover would only take time
 	case ackPairs:
 		err = c.runAckPairs(ctx, srv, report, out)
 	case c.Pairs > 0:

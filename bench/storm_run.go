@@ -54,6 +54,8 @@ type stormOptions struct {
 	healthy    func(listener int) bool                        // selects the listeners whose latency counts
 	background func(ctx context.Context, s *load.Storm) error // runs concurrently; the storm waits for it
 	atEnd      func(*load.Listeners)                          // runs when the last placement is answered
+	impatient  bool                                           // see load.Config
+	retryAudit bool                                           // repeats the final check if a request fails
 }
 
 // storm connects users and listeners, sends the load, and checks the answers against the board.
@@ -73,6 +75,9 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	}
 	if options.events != nil {
 		config.Events = options.events.Events()
+	}
+	if options.impatient { // a precise wait for each of so many placements would take the server's processor time
+		config.Impatient, config.RefusalsMax, config.Wait = true, 1, measure.TimerWait
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
@@ -97,6 +102,9 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 		options.atEnd(listeners)
 	}
 	audit, err := s.Audit(ctx, srv.api, listeners, catchUpTimeout)
+	if err != nil && options.retryAudit {
+		audit, _, err = auditPatiently(ctx, srv, s, listeners)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -139,6 +147,32 @@ func (r *stormRun) sendLoad(ctx context.Context, usedCPU func() time.Duration, s
 	}
 	tasks.Wait()
 	return errors.Join(err, backgroundErr)
+}
+
+// auditTimeout is how long auditPatiently tries.
+const auditTimeout = time.Minute + catchUpTimeout
+
+// auditPatiently repeats a storm's audit while its requests fail. It also returns the number of failures.
+func auditPatiently(ctx context.Context, srv *server, s *load.Storm, l *load.Listeners) (load.Audit, int, error) {
+	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
+	defer cancel()
+	for failures := 0; ; failures++ {
+		audit, err := s.Audit(ctx, srv.api, l, catchUpTimeout)
+		if err == nil || sleep(ctx, time.Second) != nil {
+			return audit, failures, err
+		}
+	}
+}
+
+// invariants returns the run's checks of correctness.
+func (r *stormRun) invariants() []measure.Check {
+	var invariants []measure.Check
+	for _, check := range r.checks {
+		if check.Invariant {
+			invariants = append(invariants, check)
+		}
+	}
+	return invariants
 }
 
 // boardChecks checks that a storm's answers, the board and the listeners agree.

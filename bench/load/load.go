@@ -46,6 +46,9 @@ type Config struct {
 	// RefusalsMax is the number of transient refusals, such as "busy", at which a user gives a placement up.
 	// Until then, the user waits between attempts as the page does. With 0, users never give up.
 	RefusalsMax int
+	// Impatient users send each placement when it is due, even while they wait for earlier answers.
+	// So the offered rate does not depend on the server.
+	Impatient bool
 	// Events replaces the plan's events in an open loop. They must be in time order. It may be nil.
 	Events iter.Seq[measure.Event]
 	// Wait paces the open loop; nil for measure.TimerWait.
@@ -70,8 +73,9 @@ type Storm struct {
 	ending atomic.Bool // set when Run is done: nothing is sent again, and a closed loop ends
 
 	counts   counters
-	accepted atomic.Int64 // placements accepted
-	inWindow atomic.Int64 // of these within the measured time
+	busy     measure.Recorder // see Result.Busy
+	accepted atomic.Int64     // placements accepted
+	inWindow atomic.Int64     // of these within the measured time
 }
 
 // counters count answers to placements, one per copy sent.
@@ -250,6 +254,7 @@ type Result struct {
 	Unsent    int64            // events dropped because their user's queue was full
 	SendFail  int64            // copies that could not be sent
 	Notices   int64            // Notice messages from the server
+	Busy      measure.Summary  // from a placement's first send to "busy", after the warm-up
 	Totals    ledger.Counts
 }
 
@@ -260,6 +265,7 @@ func (s *Storm) Result() Result {
 		InWindow: s.inWindow.Load(), Refused: map[string]int64{}, Charged: c.charged.Load(), Unknown: c.unknown.Load(), Resent: c.resent.Load(),
 		Doubled: c.doubled.Load(), Late: c.late.Load(), Unsent: c.unsent.Load(), SendFail: c.sendFail.Load(), Notices: c.notices.Load(), Totals: s.Ledger.Counts(),
 	}
+	r.Busy = s.busy.Summary()
 	r.PerSecond = float64(r.InWindow) / s.config.Plan.Duration.Seconds()
 	for i := range c.refused {
 		if code := board.Code(i); code != board.CodeOK {

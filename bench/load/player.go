@@ -11,6 +11,7 @@ import (
 )
 
 // player is one user. It has one move in progress at a time; further events wait in its queue.
+// With Config.Impatient, moves overlap instead.
 type player struct {
 	storm   *Storm
 	number  int
@@ -23,6 +24,7 @@ type player struct {
 	move      *move               // nil while the user is free
 	idleSince time.Duration       // when the last move ended
 	pending   map[uint64]*attempt // by nonce: attempts with unanswered copies
+	unsettled int                 // attempts of all moves
 	stopped   bool                // answers are ignored, so no further move begins
 }
 
@@ -52,7 +54,7 @@ func (p *player) submit(e measure.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
-	case p.move == nil:
+	case p.move == nil || p.storm.config.Impatient:
 		p.begin(e)
 	case len(p.queue) < playerQueueMax:
 		p.queue = append(p.queue, e)
@@ -74,7 +76,7 @@ func (p *player) placeNow() {
 func (p *player) busy() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.move != nil
+	return p.unsettled > 0
 }
 
 // stop makes the user ignore all further answers. It waits for one that is being handled.
@@ -125,6 +127,7 @@ func (p *player) attempt(m *move, turn uint64, index int) *attempt {
 		colour: board.Colour((int(m.event.Colour) + index) % plan.Colours),
 	}
 	m.unsettled++
+	p.unsettled++
 	p.pending[a.nonce] = a
 	return a
 }
@@ -224,6 +227,9 @@ func (p *player) refused(a *attempt, connection int, o board.PlaceOutcome, now t
 	}
 	a.inFlight[connection]--
 	a.refusals++
+	if o.Code == board.CodeBusy && a.refusals == 1 && p.storm.config.Plan.Measured(a.move.event.At) {
+		p.storm.busy.Record(p.number, now-a.firstSent)
+	}
 	limit := p.storm.config.RefusalsMax
 	givesUp := limit > 0 && a.refusals >= limit && a.inFlight[connection] == 0 // an unanswered copy may be recorded
 	alone := a.move.event.Act != measure.ActDouble
@@ -255,6 +261,7 @@ func (p *player) settle(a *attempt) {
 	if !a.settled {
 		a.settled = true
 		a.move.unsettled--
+		p.unsettled--
 	}
 }
 
@@ -280,11 +287,11 @@ func (p *player) resend(a *attempt) {
 func (p *player) resendOlder(age time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.move == nil {
+	if p.unsettled == 0 {
 		return
 	}
 	for _, a := range p.pending {
-		if a.move == p.move && p.storm.now()-a.lastSent >= age {
+		if p.storm.now()-a.lastSent >= age {
 			p.resend(a)
 		}
 	}

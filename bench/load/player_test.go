@@ -324,3 +324,23 @@ func TestParallelStopsAtTheFirstError(t *testing.T) {
 		t.Fatalf("error %v after %d calls", err, calls)
 	}
 }
+
+// TestImpatientUsersOfferTheRate: neither slow answers nor retries may change the load of an overload.
+func TestImpatientUsersOfferTheRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		config := configForTest()
+		config.Plan.Doublers, config.Plan.RetryShare = 0, 0
+		config.Impatient, config.RefusalsMax = true, 1
+		server := newFakeServer(config.Plan.Users, config.Cooldown)
+		server.delay = 2 * time.Second
+		server.busy = func(n int) bool { return n%10 != 0 }
+		storm, checks := play(t, config, server)
+		wantAllPass(t, checks)
+		if want := config.Plan.Planned(); server.copies != want || storm.Unanswered() != 0 {
+			t.Errorf("%d copies sent, %d users wait; want %d and 0", server.copies, storm.Unanswered(), want)
+		}
+		if got := storm.Result().Busy.P99; got.Round(100*time.Millisecond) != server.delay {
+			t.Errorf("p99 of busy = %v, want %v", got, server.delay)
+		}
+	})
+}
