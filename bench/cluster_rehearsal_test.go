@@ -11,7 +11,6 @@ import (
 
 // TestClusterRehearsal runs HAProxy, three nodes and Cassandra. benchReport fails if a tile is lost or extra.
 func TestClusterRehearsal(t *testing.T) {
-	t.Cleanup(func() { _ = cassandratest.RemoveShared() })
 	report, stdout, progress := benchReport(t, "rehearsal", "--store", "cassandra", "--nodes", "3",
 		"--cassandra-hosts", cassandratest.SharedAddr(t), "--keyspace", cassandratest.NewKeyspace(),
 		"--players", "1000", "--placements", "2000", "--side", "200",

@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -25,7 +26,9 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && slices.Contains(helpers, os.Args[1]) {
 		main()
 	}
-	os.Exit(m.Run())
+	code := m.Run()
+	_ = cassandratest.RemoveShared()
+	os.Exit(code)
 }
 
 // bench runs a command line and returns its exit code and output.
@@ -77,6 +80,9 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 	for _, args := range [][]string{
 		{"strom"},
 		{},
+		{"crowd", "--nodes", "7"},
+		{"crowd", "--store", "cassandra"},
+		{"storm", "--overload", "10"},
 		{"storm", "--user", "5"},
 		{"storm", "--users", "many"},
 		{"storm", "--duration", "0s"},

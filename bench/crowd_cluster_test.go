@@ -1,0 +1,34 @@
+//go:build integration && linux
+
+package main
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
+)
+
+// onCluster adds the flags for three nodes on Cassandra to a command line.
+func onCluster(t *testing.T, args ...string) []string {
+	t.Helper()
+	return append(args, "--store", "cassandra", "--nodes", "3", "--listeners", "3",
+		"--cassandra-hosts", cassandratest.SharedAddr(t), "--keyspace", cassandratest.NewKeyspace())
+}
+
+// TestClusterCrowd checks that bench notices what a kill causes. Otherwise its zeros would prove nothing.
+func TestClusterCrowd(t *testing.T) {
+	dir := t.TempDir()
+	report, _, _ := benchReport(t, onCluster(t, "crowd", "--sessions", "300", "--rate", "30", "--users", "300",
+		"--window", "2s", "--duration", "2s", "--data-dir", dir)...)
+	wantChecks(t, report, "lost acknowledgements", "extra tiles", "viewers dropped", "faults named")
+	wantFigures(t, report, "acceptedRatio", "screenP99Seconds", "requestsPerPlacement",
+		"killDropped", "killViews", "reconnectSeconds", "repairedChunks")
+	if report.Figures["killDroppedElsewhere"] >= report.Figures["killDropped"] {
+		t.Error("the killed node's viewers count as those of other nodes")
+	}
+	if len(testfile.Read(t, filepath.Join(dir, "1", "node.log"))) == 0 {
+		t.Error("the first node's log is empty")
+	}
+}
