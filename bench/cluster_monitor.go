@@ -21,7 +21,7 @@ const (
 	monitorBoardRounds = 5
 	// A request fails after monitorTimeout. One that the run needs is made monitorAttempts times, a second apart.
 	monitorTimeout  = 10 * time.Second
-	monitorAttempts = 5
+	monitorAttempts = 3
 )
 
 // monitor polls a cluster as an operator, a load balancer and a visitor would. It counts faults and failed requests.

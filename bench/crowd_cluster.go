@@ -23,8 +23,12 @@ const (
 	playerPause = 10 * time.Second
 	// pageRefusalsMax is the "busy" at which the page gives a placement up.
 	pageRefusalsMax = 4
-	// The run goes on after gatherTimeout if viewers are still missing at the start, or after the kill.
-	gatherTimeout = 90 * time.Second
+	// The run begins without the missing viewers if their number has reached no new low for gatherStall,
+	// which is longer than a page's backoff, or after gatherTimeout.
+	gatherStall   = 40 * time.Second
+	gatherTimeout = 4 * time.Minute
+	// recoveryTimeout ends the wait for the rate and the viewers after the kill.
+	recoveryTimeout = 90 * time.Second
 	// progressEvery is the time between two lines of progress.
 	progressEvery = 10 * time.Second
 )
@@ -41,7 +45,8 @@ type clusterCrowd struct {
 	answers   measure.Timeline
 	players   *load.Sessions
 	listeners *load.Listeners
-	killed    int // the index of the killed node
+	killed    int      // the index of the killed node
+	reports   []func() // of the finished phases; they run at the end, because they may wait for slow nodes
 
 	logged         time.Time // of the last line of progress
 	loggedAccepted int64
@@ -142,8 +147,12 @@ func (r *clusterCrowd) connectViewers(ctx context.Context) error {
 		return err
 	}
 	r.logged = time.Now()
+	most, mostAt := 0, time.Now()
 	return r.watch(ctx, time.Now().Add(gatherTimeout), func(viewers baseline.SinkStats) bool {
-		return viewers.Connected == r.Sessions
+		if viewers.Connected > most {
+			most, mostAt = viewers.Connected, time.Now()
+		}
+		return most == r.Sessions || time.Since(mostAt) > gatherStall
 	})
 }
 
@@ -183,7 +192,11 @@ func (r *clusterCrowd) play(ctx context.Context) error {
 	}
 	r.ended.Store(true)
 	r.logf("disconnect the viewers, and check the board")
-	if err := errors.Join(err, r.disconnect(ctx), <-placed); err != nil {
+	err = errors.Join(err, r.disconnect(ctx), <-placed)
+	for _, report := range r.reports {
+		report()
+	}
+	if err != nil {
 		return err
 	}
 	checks := r.audit(ctx)
@@ -198,7 +211,8 @@ func (r *clusterCrowd) play(ctx context.Context) error {
 func (r *clusterCrowd) holdSteady(ctx context.Context) error {
 	from := r.placing.Start().Add(r.Window)
 	resized := make(chan error, 1)
-	go func() { resized <- r.resizeRegions(ctx, from.Add(r.Duration/2)) }()
+	admin := r.server.admin
+	go func() { resized <- r.resizeRegions(ctx, admin, from.Add(r.Duration/2)) }()
 	before, err := r.sampleAt(ctx, from)
 	if err != nil {
 		return err
@@ -208,25 +222,27 @@ func (r *clusterCrowd) holdSteady(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.reportSteady(before, after)
-	if err := <-resized; err != nil {
-		r.report.AddChecks(measure.NotMeasured("resizing the regions", "succeeds", err.Error()))
-	}
+	r.reports = append(r.reports, func() {
+		r.reportSteady(before, after)
+		if err := <-resized; err != nil {
+			r.report.AddChecks(measure.NotMeasured("resizing the regions", "succeeds", err.Error()))
+		}
+	})
 	return nil
 }
 
-func (r *clusterCrowd) resizeRegions(ctx context.Context, at time.Time) error {
+func (r *clusterCrowd) resizeRegions(ctx context.Context, admin *client.Admin, at time.Time) error {
 	if err := measure.TimerWait(ctx, at); err != nil {
 		return err
 	}
 	return r.monitor.retry(ctx, "resize the regions", func(ctx context.Context) error {
 		const side = 2 * board.BlockSize
-		current, err := r.server.admin.Settings(ctx)
+		current, err := admin.Settings(ctx)
 		if err != nil || current.RegionSize == side {
 			return err
 		}
 		patch := client.SettingsPatch{RegionSize: new(side)}
-		_, err = r.server.admin.ChangeSettings(ctx, current.Version, patch, "crowd")
+		_, err = admin.ChangeSettings(ctx, current.Version, patch, "crowd")
 		return err
 	})
 }
@@ -235,11 +251,15 @@ func (r *clusterCrowd) resizeRegions(ctx context.Context, at time.Time) error {
 // It first gives the last placements of the steady phase one window to finish.
 func (r *clusterCrowd) killNode(ctx context.Context) error {
 	srv := r.server
-	before, err := r.sampleAt(ctx, time.Now().Add(r.Window))
-	if err != nil {
+	if err := r.watch(ctx, time.Now().Add(r.Window), nil); err != nil {
 		return err
 	}
 	node := r.monitor.releaseJobsNode()
+	before, err := r.sampleAt(ctx, time.Now())
+	if err != nil {
+		return err
+	}
+	before.cluster() // the metrics must not include the kill
 	r.killed = slices.Index(srv.frontends, node)
 	survivor := srv.frontends[(r.killed+1)%r.Nodes]
 	srv.api = &client.API{URL: survivor.URL}
@@ -252,7 +272,7 @@ func (r *clusterCrowd) killNode(ctx context.Context) error {
 	if err := node.Kill(); err != nil {
 		return err
 	}
-	err = r.watch(ctx, start.Add(gatherTimeout), func(viewers baseline.SinkStats) bool {
+	err = r.watch(ctx, start.Add(recoveryTimeout), func(viewers baseline.SinkStats) bool {
 		all := viewers.Connected == r.Sessions && viewers.Closed > before.viewers.Closed
 		back.observe(time.Since(start), r.placing.Accepted(), all)
 		return back.rateIsBack() && all
@@ -264,7 +284,7 @@ func (r *clusterCrowd) killNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.reportKill(before, after, &back)
+	r.reports = append(r.reports, func() { r.reportKill(before, after, &back) })
 	return nil
 }
 

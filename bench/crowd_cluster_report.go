@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/placed-board/placed/bench/baseline"
@@ -22,7 +23,7 @@ const (
 type crowdSample struct {
 	at                               time.Time
 	viewers                          baseline.SinkStats
-	cluster                          clusterCounts
+	cluster                          func() clusterCounts // waits for the nodes' metrics
 	placements                       load.Result
 	losses                           int // connections of players and listeners that broke
 	nodesCPU, cassandraCPU, benchCPU time.Duration
@@ -39,7 +40,8 @@ func (r *clusterCrowd) sampleAt(ctx context.Context, at time.Time) (crowdSample,
 		losses:   int(r.players.Losses() + r.listeners.Stats().Losses),
 		nodesCPU: r.server.cpu(), cassandraCPU: cpuOf(r.cassandra), benchCPU: cpuOf(append(r.sinks.PIDs(), os.Getpid())),
 	}
-	sample.cluster = r.monitor.counts(ctx)
+	sample.cluster = sync.OnceValue(func() clusterCounts { return r.monitor.counts(ctx) })
+	go sample.cluster()
 	return sample, err
 }
 
@@ -69,7 +71,7 @@ func (r *clusterCrowd) breakDown(key, name string, counts measure.Counts) {
 // reportPhase begins the table of a phase, with the figures that all phases have. Their keys begin with prefix.
 func (r *clusterCrowd) reportPhase(title, prefix string, before, after crowdSample) clusterChange {
 	r.totals = r.report.AddTable(title, []string{"figure", "result"})
-	change := after.cluster.since(before.cluster)
+	change := after.cluster().since(before.cluster())
 	refusals := measure.Counts{}
 	for code, n := range after.placements.Refused {
 		if added := n - before.placements.Refused[code]; added > 0 {
@@ -85,8 +87,9 @@ func (r *clusterCrowd) reportPhase(title, prefix string, before, after crowdSamp
 }
 
 func (r *clusterCrowd) reportSteady(before, after crowdSample) {
-	r.reportPhase("while the viewers connect, and during the warm-up", "setUp", crowdSample{}, before)
-	r.count("setUpFaults", "faults named", len(before.cluster.faults))
+	start := crowdSample{cluster: func() clusterCounts { return clusterCounts{} }}
+	r.reportPhase("while the viewers connect, and during the warm-up", "setUp", start, before)
+	r.count("setUpFaults", "faults named", len(before.cluster().faults))
 
 	change := r.reportPhase("steady phase", "steady", before, after)
 	length := after.at.Sub(before.at)
@@ -150,6 +153,9 @@ func (r *clusterCrowd) reportLatencies() {
 	r.report.Figures["screenP50Seconds"] = screens.P50.Seconds()
 	offered := r.Rate * r.Duration.Seconds()
 	r.atLeast("acceptedRatio", "accepted / planned placements", float64(answers.Count)/offered, crowdAcceptedMin)
+	if answers.Count == 0 {
+		return
+	}
 	r.atMost("ackP99Seconds", "acknowledgement p99, seconds", answers.P99.Seconds(), clusterAnswerP99Max.Seconds())
 	r.atMost("screenP99Seconds", "placement to screen p99, seconds", screens.P99.Seconds(), clusterScreenP99Max.Seconds())
 }

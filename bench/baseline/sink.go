@@ -14,6 +14,9 @@ import (
 // sinkSocketsMax is the number of sockets per sink process, well below a limit of 20,000 open files.
 const sinkSocketsMax = 5000
 
+// sinkPagesMax replaces it for pages, if the limit of open files leaves a tenth to spare. Fewer processes wake up less.
+const sinkPagesMax = 17_000
+
 // SinkConfig is what a sink process connects to: its first line of standard input.
 type SinkConfig struct {
 	Addresses   []string `json:"addresses"`   // host:port on loopback, used round-robin
@@ -26,7 +29,7 @@ type SinkConfig struct {
 	// Backoff is the longest wait before the first attempt to reopen a lost socket; 0 leaves it closed.
 	Backoff time.Duration `json:"backoff"`
 	// Pages makes the sockets join, time out and catch up as the page does (sink_page_linux.go). It needs a Backoff.
-	// Pages retry every failure, so OpenSinks does not wait for them.
+	// Pages begin to connect at the first UpdatePages, and retry every failure.
 	Pages bool `json:"pages"`
 }
 
@@ -74,7 +77,11 @@ type Sinks struct{ children []*measure.Child }
 // connected.
 func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sinks, error) {
 	s := &Sinks{}
-	for first := 0; first < config.Connections; first += sinkSocketsMax {
+	each := sinkSocketsMax
+	if config.Pages {
+		each = max(each, min(sinkPagesMax, measure.FilesMax()/10*9))
+	}
+	for first := 0; first < config.Connections; first += each {
 		child, err := measure.StartSelf(sinkArgs...)
 		if err != nil {
 			_ = s.Close()
@@ -82,7 +89,7 @@ func OpenSinks(ctx context.Context, config SinkConfig, sinkArgs ...string) (*Sin
 		}
 		s.children = append(s.children, child)
 		part := config
-		part.First, part.Connections = first, min(config.Connections-first, sinkSocketsMax)
+		part.First, part.Connections = first, min(config.Connections-first, each)
 		if len(config.Tokens) > 0 {
 			part.Tokens = config.Tokens[first:][:part.Connections]
 		}

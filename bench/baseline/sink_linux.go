@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"sync"
 	"time"
 
@@ -75,7 +76,7 @@ func RunSink(in *os.File, out io.Writer) error {
 
 func (s *sink) connectAndReport(out io.Writer) error {
 	if s.config.Pages {
-		go s.openPages()
+		runtime.GOMAXPROCS(1) // a second thread would mostly look for work
 	} else if err := s.connectAll(); err != nil {
 		return errors.Join(err, json.NewEncoder(out).Encode(SinkStats{Error: err.Error()}))
 	}
@@ -85,8 +86,12 @@ func (s *sink) connectAndReport(out io.Writer) error {
 func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 	events := make([]unix.EpollEvent, sinkEvents)
 	buffer := make([]byte, sinkReadBytes)
+	timeoutMs := -1
+	if s.config.Pages {
+		timeoutMs = 0 // joining pages need the thread
+	}
 	for {
-		n, err := unix.EpollWait(s.epoll, events, -1)
+		n, err := unix.EpollWait(s.epoll, events, timeoutMs)
 		if err != nil && err != unix.EINTR {
 			return fmt.Errorf("sink: wait: %w", err)
 		}

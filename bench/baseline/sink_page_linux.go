@@ -20,10 +20,11 @@ const (
 )
 
 // pagesOpeningMax is how many pages of a sink make their first attempt at once. The others wait.
-const pagesOpeningMax = 16
+const pagesOpeningMax = 128
 
 // pages is what the pages of one sink share.
 type pages struct {
+	opened                        bool
 	shown                         map[board.ChunkID]uint64 // replaced, but never changed
 	silenceMax                    time.Duration            // 0 before the first Hello
 	closedAt, closedFor, failures measure.Counts
@@ -57,8 +58,12 @@ func (s *sink) openPages() {
 	})
 }
 
-// updatePages drops the pages that have heard nothing for too long. The caller holds mu.
+// updatePages opens the pages, and later drops those that have heard nothing for too long. The caller holds mu.
 func (s *sink) updatePages(shown map[board.ChunkID]uint64) {
+	if !s.pages.opened {
+		s.pages.opened = true
+		go s.openPages()
+	}
 	s.pages.shown = shown
 	oldest := time.Now().Add(-s.pages.silenceMax)
 	for _, socket := range s.sockets {
