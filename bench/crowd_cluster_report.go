@@ -157,5 +157,6 @@ func (r *clusterCrowd) reportLatencies() {
 		return
 	}
 	r.atMost("ackP99Seconds", "acknowledgement p99, seconds", answers.P99.Seconds(), clusterAnswerP99Max.Seconds())
-	r.atMost("screenP99Seconds", "placement to screen p99, seconds", screens.P99.Seconds(), clusterScreenP99Max.Seconds())
+	r.atMost("screenP99Seconds", "placement to screen p99, seconds",
+		screens.P99.Seconds(), clusterScreenP99Max.Seconds())
 }

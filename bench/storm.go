@@ -94,7 +94,8 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 		return usageError(errors.New("--report describes a single storm: leave out --pairs"))
 	}
 	if c.Overload != 0 && (!(c.Overload >= 1) || c.Nodes < 2 || c.Pairs > 0 || c.LatencyLimits) {
-		return usageError(errors.New("--overload must be at least 1, with several --nodes and no --pairs or --latency-limits"))
+		return usageError(errors.New(
+			"--overload must be at least 1, with several --nodes and no --pairs or --latency-limits"))
 	}
 	ackPairs := c.LatencyLimits && c.startsOnCassandra()
 	c.ClosedLoop = c.ClosedLoop || c.Overload > 0 || (c.Pairs > 0 && !ackPairs)

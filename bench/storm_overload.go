@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
@@ -14,8 +13,6 @@ const (
 	overloadRatioMin = 0.8
 	// userRateMax is the most placements a second that one user offers. Nodes drop a session's messages beyond 20.
 	userRateMax = 10
-	// overloadLagMax limits the p99 of the generator's lag. A later generator has not offered the rate.
-	overloadLagMax = time.Second
 )
 
 // runOverload measures a cluster's capacity in a closed loop, and then offers a multiple of it in an open loop.
@@ -48,7 +45,10 @@ func (c *stormCommand) runOverload(ctx context.Context, srv *server, report *mea
 
 	out.logf("the capacity is %.0f/s; offer %.0f/s", capacity, flags.Rate)
 	options.tokens, options.impatient, options.background = signedTokens(c.Users, c.Users), true, nil
-	options.atEnd = func(*load.Listeners) { after = cluster.counts(ctx) }
+	options.atEnd = func(*load.Listeners) {
+		out.logf("check the board")
+		after = cluster.counts(ctx)
+	}
 	over, err := flags.storm(ctx, srv, options)
 	if err != nil {
 		return err
@@ -65,6 +65,7 @@ func reportOverload(report *measure.Report, full, over *stormRun, change cluster
 	over.report(report)
 	report.Charts = over.curves.charts()
 	capacity, busy := full.result.PerSecond, over.result.Busy
+	offered := float64(over.latencies.MeasuredSent()) / over.flags.Duration.Seconds()
 	ratio := over.result.PerSecond / capacity
 	report.Figures["capacityPerSecond"] = capacity
 	report.Figures["overloadRatio"] = ratio
@@ -73,7 +74,7 @@ func reportOverload(report *measure.Report, full, over *stormRun, change cluster
 	table := report.AddTable("overload", []string{"figure", "result"})
 	table.Add("capacity, placements/s", fmt.Sprintf("%.0f", capacity))
 	table.Add("acknowledgement p99 at the capacity, ms", measure.Millis(full.latencies.Service.Summary().P99))
-	table.Add("offered placements/s", fmt.Sprintf("%.0f", over.flags.Rate))
+	table.Add("offered placements/s", fmt.Sprintf("%.0f", offered))
 	table.Add("accepted placements/s", fmt.Sprintf("%.0f", over.result.PerSecond))
 	table.Add(`"busy" p50, ms`, measure.Millis(busy.P50))
 	table.Add(`"busy" p99, ms`, measure.Millis(busy.P99))
@@ -84,11 +85,11 @@ func reportOverload(report *measure.Report, full, over *stormRun, change cluster
 		table.Add("  "+name, change.failures[name])
 	}
 
-	lag := measure.Within("generator's own lag, p99", over.latencies.Lag.Summary().P99, overloadLagMax)
-	if lag.Outcome == measure.Fail {
-		lag.Outcome = measure.Invalid
+	sent := measure.AtLeast("offered / planned placements", offered/over.flags.Rate, measure.SentShareMin, "%.3f")
+	if sent.Outcome == measure.Fail {
+		sent.Outcome = measure.Invalid
 	}
-	report.AddChecks(lag, measure.AtLeast("accepted in the overload / capacity", ratio, overloadRatioMin, "%.3f"))
+	report.AddChecks(sent, measure.AtLeast("accepted in the overload / capacity", ratio, overloadRatioMin, "%.3f"))
 	checkNone(report, "playersDropped", "players and listeners dropped", full.lost+over.lost, "")
 	change.checkCalm(report)
 }

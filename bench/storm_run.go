@@ -76,8 +76,8 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	if options.events != nil {
 		config.Events = options.events.Events()
 	}
-	if options.impatient { // a precise wait for each of so many placements would take the server's processor time
-		config.Impatient, config.RefusalsMax, config.Wait = true, 1, measure.TimerWait
+	if options.impatient {
+		config.Impatient, config.RefusalsMax = true, 1
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
@@ -93,6 +93,9 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 		// The thread that paces an open loop sleeps in the kernel. An extra processor keeps it from delaying the readers.
 		processors := runtime.GOMAXPROCS(0)
 		runtime.GOMAXPROCS(processors + 1)
+		if options.impatient {
+			runtime.GOMAXPROCS(processors + load.ImpatientSenders)
+		}
 		defer runtime.GOMAXPROCS(processors)
 	}
 	if err := run.sendLoad(ctx, srv.cpu, s, sessions, options); err != nil {

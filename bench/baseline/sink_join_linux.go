@@ -43,7 +43,7 @@ type joining struct {
 	repaired   int
 }
 
-// join connects a page to its node, subscribes, and repairs the chunks that are behind. Then the sink's loop takes over.
+// join connects a page, subscribes, and repairs the chunks that are behind. The sink's loop does the rest.
 func (s *sink) join(p *page) error {
 	conn, err := s.dialer().Dial("tcp4", p.address)
 	if err != nil {

@@ -47,7 +47,7 @@ type Config struct {
 	// Until then, the user waits between attempts as the page does. With 0, users never give up.
 	RefusalsMax int
 	// Impatient users send each placement when it is due, even while they wait for earlier answers.
-	// So the offered rate does not depend on the server.
+	// So the offered rate does not depend on the server. Events and Wait are then ignored.
 	Impatient bool
 	// Events replaces the plan's events in an open loop. They must be in time order. It may be nil.
 	Events iter.Seq[measure.Event]
@@ -181,6 +181,8 @@ func (s *Storm) Run(ctx context.Context) error {
 	var err error
 	if s.config.Closed {
 		err = s.runClosed(ctx)
+	} else if s.config.Impatient {
+		err = s.runImpatient(ctx)
 	} else {
 		events := s.config.Events
 		if events == nil {
@@ -194,6 +196,26 @@ func (s *Storm) Run(ctx context.Context) error {
 	err = s.drain(ctx)
 	s.ending.Store(true)
 	return err
+}
+
+// ImpatientSenders is how many goroutines send for impatient users. Each should have a thread (runtime.GOMAXPROCS),
+// because a single thread gets too small a share of full cores.
+const ImpatientSenders = 12
+
+// runImpatient plays the plan. It drops the events that a late sender has not reached when the time is over.
+func (s *Storm) runImpatient(ctx context.Context) error {
+	const step = 20 * time.Millisecond // a sender wakes only so often
+	wait := func(ctx context.Context, until time.Time) error { return measure.TimerWait(ctx, until.Add(step)) }
+	return measure.Parallel(ImpatientSenders, ImpatientSenders, func(sender int) error {
+		own := func(yield func(measure.Event) bool) {
+			for e := range s.config.Plan.Events() {
+				if e.User%ImpatientSenders == sender && (!yield(e) || s.now() > time.Duration(s.until.Load())+step) {
+					return
+				}
+			}
+		}
+		return measure.Run(ctx, s.start, own, wait, func(e measure.Event) { s.players[e.User].submit(e) })
+	})
 }
 
 // runClosed starts all users, spread over one cooldown, and waits for the end.

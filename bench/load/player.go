@@ -11,7 +11,7 @@ import (
 )
 
 // player is one user. It has one move in progress at a time; further events wait in its queue.
-// With Config.Impatient, moves overlap instead.
+// With Config.Impatient, a new move replaces the current one, whose answers still count.
 type player struct {
 	storm   *Storm
 	number  int
@@ -24,7 +24,6 @@ type player struct {
 	move      *move               // nil while the user is free
 	idleSince time.Duration       // when the last move ended
 	pending   map[uint64]*attempt // by nonce: attempts with unanswered copies
-	unsettled int                 // attempts of all moves
 	stopped   bool                // answers are ignored, so no further move begins
 }
 
@@ -76,7 +75,7 @@ func (p *player) placeNow() {
 func (p *player) busy() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.unsettled > 0
+	return p.move != nil
 }
 
 // stop makes the user ignore all further answers. It waits for one that is being handled.
@@ -127,7 +126,6 @@ func (p *player) attempt(m *move, turn uint64, index int) *attempt {
 		colour: board.Colour((int(m.event.Colour) + index) % plan.Colours),
 	}
 	m.unsettled++
-	p.unsettled++
 	p.pending[a.nonce] = a
 	return a
 }
@@ -261,7 +259,6 @@ func (p *player) settle(a *attempt) {
 	if !a.settled {
 		a.settled = true
 		a.move.unsettled--
-		p.unsettled--
 	}
 }
 
@@ -287,11 +284,11 @@ func (p *player) resend(a *attempt) {
 func (p *player) resendOlder(age time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.unsettled == 0 {
+	if p.move == nil {
 		return
 	}
 	for _, a := range p.pending {
-		if p.storm.now()-a.lastSent >= age {
+		if a.move == p.move && p.storm.now()-a.lastSent >= age {
 			p.resend(a)
 		}
 	}
