@@ -21,6 +21,7 @@ const (
 
 const (
 	shardRow    = "SELECT value FROM KEYSPACE.shards WHERE shard = ? AND key = ?"
+	shardRows   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key IN ?"
 	shardPage   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key > ? LIMIT ?"
 	journalPage = "SELECT version, value FROM KEYSPACE.journals WHERE journal = ? AND bucket = ? AND version >= ? AND version <= ?"
 )
@@ -44,6 +45,22 @@ func (s *Store) row(ctx context.Context, level gocql.Consistency, p store.Partit
 		return s.query(ctx, shardRow, int(p.Index), key).Consistency(level).Scan(&value)
 	})
 	return value, err
+}
+
+// ConfirmedRows implements store.BatchReader.
+func (s *Store) ConfirmedRows(ctx context.Context, p store.Partition, keys []string) (map[string][]byte, error) {
+	if !p.Valid() || p.IsJournal() {
+		return nil, fmt.Errorf("cassandra: rows of %s: %w", p, store.ErrInvalid)
+	}
+	values := map[string][]byte{}
+	err := s.request(ctx, requestKind{opRow, p.Class}, "rows of "+p.String(), func() error {
+		it := s.query(ctx, shardRows, int(p.Index), keys).Consistency(s.quorum()).Iter()
+		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
+			values[r.Key] = r.Value
+		}
+		return it.Close()
+	})
+	return values, err
 }
 
 // Rows implements store.Store.

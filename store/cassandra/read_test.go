@@ -79,3 +79,28 @@ func TestRowsAreReadWhileScansWait(t *testing.T) {
 		}
 	}
 }
+
+// A crowd that reconnects must not cost one request for each session.
+func TestRowsAreReadInOneRequest(t *testing.T) {
+	t.Parallel()
+	cfg, registry := freshSchema(t), prometheus.NewRegistry()
+	cfg.Metrics = registry
+	s, p := mustOpen(t, cfg), store.Shard(1)
+	ada, bob := store.Row{Key: "ada", Value: []byte("1")}, store.Row{Key: "bob", Value: []byte("2")}
+	mustApply(t, s, shardCommit(1, 1, 1, ada, bob))
+	rows := store.Prefetch(t.Context(), s, p, []string{"bob", "nobody", "ada", "bob"})
+	for key, want := range map[string]string{"ada": "1", "bob": "2", "nobody": ""} {
+		got, err := rows.Row(t.Context(), p, key)
+		if string(got) != want || errors.Is(err, store.ErrNotFound) != (want == "") {
+			t.Errorf("%s: got %q, %v, want %q", key, got, err, want)
+		}
+	}
+	if n := testmetric.Value(t, registry, "placed_cassandra_requests_total", opRow+","+outcomeOK); n != 1 {
+		t.Errorf("got %v requests, want 1", n)
+	}
+	s.Close()
+	_, err := store.Prefetch(t.Context(), s, p, []string{"ada"}).Row(t.Context(), p, "ada")
+	if !errors.Is(err, store.ErrClosed) {
+		t.Errorf("a failed request gives %v, want its own error", err)
+	}
+}

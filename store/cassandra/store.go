@@ -71,6 +71,7 @@ type Store struct {
 var (
 	_ store.Store           = (*Store)(nil)
 	_ store.RangeReader     = (*Store)(nil)
+	_ store.BatchReader     = (*Store)(nil)
 	_ store.ConfirmedReader = (*Store)(nil)
 )
 
