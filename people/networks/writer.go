@@ -20,8 +20,8 @@ const (
 	// cannot undo an erasure. The embedded store batches them: one sync serves all that are in flight.
 	writesAtOnce = 64
 	// sharedWritesAtOnce is the same for a store that several nodes use.
-	// Its other commit slots stay free for placements.
-	sharedWritesAtOnce = 16
+	// It is well below a node's share of the commit slots, so that a busy store serves placements first.
+	sharedWritesAtOnce = 4
 	// flushTimeout is how long Close writes the records that still wait.
 	// The remaining users get theirs at a later placement.
 	flushTimeout = time.Second
