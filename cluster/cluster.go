@@ -27,6 +27,7 @@ type Cluster struct {
 
 	state          atomic.Uint32 // the State that SetState has set
 	isolated       atomic.Bool   // this node reaches too few members to own anything
+	lag            atomic.Int64  // how late this process's timers fire on average, in nanoseconds
 	view           atomic.Pointer[View]
 	membersChanged chan struct{}              // capacity 1: triggers updateView
 	dropLogs       map[string]*rateLimitedLog // by reason; never changed

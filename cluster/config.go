@@ -75,26 +75,26 @@ type Resolver interface {
 
 // Limits and intervals that need no configuration.
 const (
-	boardBytesMax     = 64                     // length of a board's name
-	addressBytesMax   = 128                    // length of a node's address
-	joinMax           = 64                     // addresses to join
-	joinTimeout       = 2 * time.Second        // for joining one address
-	leaveTimeout      = 2 * time.Second        // for announcing a leave or a new state
-	gossipEvery       = 50 * time.Millisecond  // between rounds of gossip
-	viewEvery         = 2 * time.Second        // how often the view is rebuilt without an event
-	knownAddressesMax = 64                     // gossip addresses of members and former ones that are remembered
-	retryDeadFor      = 24 * time.Hour         // how long a member that died is tried again
-	gossipLogEvery    = time.Second            // between log lines about gossip errors
-	joinLogEvery      = 30 * time.Second       // between log lines about failed joins
-	messageBytesMax   = 64 << 20               // size of one gRPC message
-	writerBatch       = 4                      // packets per gRPC message
-	writerQueue       = 64                     // initial capacity of a send queue, in packets; it can grow to PeerBytesMax
-	keepaliveEvery    = 5 * time.Second        // between pings on an idle connection
-	keepaliveTimeout  = 3 * time.Second        // an unanswered ping closes the connection after this time
-	gossipToDeadFor   = 30 * time.Second       // how long dead members still get gossip, so that a node that wakes up learns about it
-	reclaimAfter      = time.Millisecond       // after this, a node that restarts at another address can use its old name
-	pushPullEvery     = 10 * time.Second       // between full state exchanges with a random member
-	redialMin         = 50 * time.Millisecond  // between tries to connect to a node, doubling
+	boardBytesMax     = 64                    // length of a board's name
+	addressBytesMax   = 128                   // length of a node's address
+	joinMax           = 64                    // addresses to join
+	joinTimeout       = 2 * time.Second       // for joining one address
+	leaveTimeout      = 2 * time.Second       // for announcing a leave or a new state
+	gossipEvery       = 50 * time.Millisecond // between rounds of gossip
+	viewEvery         = 2 * time.Second       // how often the view is rebuilt without an event
+	knownAddressesMax = 64                    // gossip addresses of members and former ones that are remembered
+	retryDeadFor      = 24 * time.Hour        // how long a member that died is tried again
+	gossipLogEvery    = time.Second           // between log lines about gossip errors
+	joinLogEvery      = 30 * time.Second      // between log lines about failed joins
+	messageBytesMax   = 64 << 20              // size of one gRPC message
+	writerBatch       = 4                     // packets per gRPC message
+	writerQueue       = 64                    // initial capacity of a send queue, in packets; it can grow to PeerBytesMax
+	keepaliveEvery    = 5 * time.Second       // between pings on an idle connection
+	keepaliveTimeout  = 3 * time.Second       // an unanswered ping closes the connection after this time
+	gossipToDeadFor   = 30 * time.Second      // how long dead members still get gossip, so that a node that wakes up learns about it
+	reclaimAfter      = time.Millisecond      // after this, a node that restarts at another address can use its old name
+	pushPullEvery     = 10 * time.Second      // between full state exchanges with a random member
+	redialMin         = 50 * time.Millisecond // between tries to connect to a node, doubling
 	redialMax         = time.Second
 )
 

@@ -31,3 +31,15 @@ func TestFewMessagesDoNotWait(t *testing.T) {
 		eventually(t, "the message arrives", func() bool { return b.hasReceived(fmt.Sprintf("%s message %d", a.Address(), i)) })
 	}
 }
+
+func TestOnlyALateNodeSpacesFewPackets(t *testing.T) {
+	c := &Cluster{config: DefaultConfig()}
+	for late, want := range map[time.Duration]time.Duration{2 * time.Millisecond: 0, time.Second: spacingMax} {
+		for range 50 {
+			c.recordLag(late)
+		}
+		if got := newPacketWriter(c).spacing(); got != want {
+			t.Errorf("with timers %v late: got %v, want %v", late, got, want)
+		}
+	}
+}

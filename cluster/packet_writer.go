@@ -135,10 +135,27 @@ func (w *packetWriter) close() {
 	}
 }
 
-// run sends packets until the member has left. A node with few messages sends each at once. Under load, packets leave PacketEvery apart,
-// because a packet costs both nodes far more than a message in it.
+// A node whose timers fire more than lagIgnored late lacks processor time. Each further millisecond of lag puts
+// spacingPerLag milliseconds between its packets, up to spacingMax.
+const (
+	lagIgnored    = 5 * time.Millisecond
+	spacingPerLag = 8
+	spacingMax    = 150 * time.Millisecond
+)
+
+// spacing returns the shortest time between two packets to the same node. It is 0 unless the node has many messages or
+// little processor time. Waiting then pays, because a packet costs both nodes far more than a message in it.
+func (w *packetWriter) spacing() time.Duration {
+	var forLoad time.Duration
+	if config := &w.cluster.config; w.load.perSecond(time.Now()) >= float64(config.BatchFrom) {
+		forLoad = config.PacketEvery
+	}
+	lag := time.Duration(w.cluster.lag.Load())
+	return max(forLoad, min((lag-lagIgnored)*spacingPerLag, spacingMax))
+}
+
+// run sends packets until the member has left.
 func (p *peer) run() {
-	config := &p.packetWriter.cluster.config
 	sent := time.Now()
 	for {
 		select {
@@ -146,7 +163,7 @@ func (p *peer) run() {
 			return
 		case <-p.signal:
 		}
-		if wait := config.PacketEvery - time.Since(sent); wait > 0 && p.packetWriter.load.perSecond(time.Now()) >= float64(config.BatchFrom) {
+		if wait := p.packetWriter.spacing() - time.Since(sent); wait > 0 {
 			select {
 			case <-p.gone:
 				return

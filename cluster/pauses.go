@@ -8,6 +8,7 @@ import (
 const (
 	pauseTick = 100 * time.Millisecond // how often the process checks whether it was paused
 	pauseMin  = time.Second            // the shortest gap between two checks that counts as a pause
+	lagWindow = 10                     // the lag is a moving average over about this many checks
 )
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was
@@ -18,6 +19,7 @@ func (c *Cluster) detectPauses() {
 		now := time.Now()
 		// The monotonic clock stands still while a machine is suspended, the wall clock does not.
 		gap := max(now.Sub(last), now.Round(0).Sub(last.Round(0))) - pauseTick
+		c.recordLag(now.Sub(last) - pauseTick)
 		last = now
 		if gap < pauseMin {
 			continue
@@ -28,6 +30,11 @@ func (c *Cluster) detectPauses() {
 			c.config.Paused()
 		}
 	}
+}
+
+// recordLag adds a measurement to Cluster.lag. It limits the measurement, so that a single pause counts little.
+func (c *Cluster) recordLag(late time.Duration) {
+	c.lag.Add((int64(min(late, pauseTick)) - c.lag.Load()) / lagWindow)
 }
 
 // mayHaveBeenDropped reports whether a member may have taken this node for dead during a pause. A member of another
