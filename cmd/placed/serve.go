@@ -91,11 +91,23 @@ func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	return errors.Join(c.applyDomain(given), c.applyClusterHost(given, systemResolver()), c.cleanBackupTo())
 }
 
-// useTwoThreads lets Go run two threads on a single core, unless the operator has set GOMAXPROCS.
-// With one, all work stops during each sync of the disk, until Go notices the wait.
-func useTwoThreads() {
-	if runtime.GOMAXPROCS(0) == 1 && os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(2)
+// Go runs one thread for each core. A node needs more on a small machine.
+const (
+	// With one thread, all work stops during each sync of the disk, until Go notices the wait.
+	threadsMin = 2
+	// Go looks for input promptly only while a thread is idle. If a crowd keeps all threads busy, the messages of peers
+	// and of Cassandra wait for seconds, and the node seems dead.
+	cassandraThreadsMin = 6
+)
+
+// useEnoughThreads raises the number of threads that run Go code, unless the operator has set GOMAXPROCS.
+func (c *serveCommand) useEnoughThreads() {
+	threads := threadsMin
+	if c.Store == "cassandra" {
+		threads = cassandraThreadsMin
+	}
+	if runtime.GOMAXPROCS(0) < threads && os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(threads)
 	}
 }
 
@@ -122,7 +134,7 @@ func (c *serveCommand) runNode(ctx context.Context, log *slog.Logger, onListenin
 		return err
 	}
 	defer c.MemoryLimit.Apply()()
-	useTwoThreads()
+	c.useEnoughThreads()
 	timerslack.Raise()
 	pacing := gctune.DefaultConfig()
 	pacing.HeadroomMax = c.MemoryLimit.GarbageBytes()
