@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -28,7 +29,10 @@ const (
 	gatherStall   = 40 * time.Second
 	gatherTimeout = 4 * time.Minute
 	// recoveryTimeout ends the wait for the rate and the viewers after the kill.
-	recoveryTimeout = 90 * time.Second
+	recoveryTimeout = 3 * time.Minute
+	// crowdThreads is the least number of threads for the players and listeners. With one thread for each full core,
+	// the players wait behind the listeners, and fall seconds behind their schedule.
+	crowdThreads = 8
 	// progressEvery is the time between two lines of progress.
 	progressEvery = 10 * time.Second
 )
@@ -55,6 +59,7 @@ type clusterCrowd struct {
 func (c *crowdCommand) runOnCluster(ctx context.Context, out *output) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), crowdThreads))
 	r := &clusterCrowd{crowdRun: &crowdRun{crowdCommand: c}, out: out, begun: time.Now()}
 	flags := targetFlags{
 		Placed: c.Placed, DataDir: c.DataDir, storeFlags: c.storeFlags,

@@ -15,7 +15,7 @@ import (
 const sinkSocketsMax = 5000
 
 // sinkPagesMax replaces it for pages, if the limit of open files leaves a tenth to spare. Fewer processes wake up less.
-const sinkPagesMax = 17_000
+const sinkPagesMax = 8500
 
 // SinkConfig is what a sink process connects to: its first line of standard input.
 type SinkConfig struct {

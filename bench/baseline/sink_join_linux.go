@@ -39,12 +39,14 @@ type joining struct {
 	silenceMax time.Duration
 	subscribe  []byte                      // the framed message
 	behind     map[board.ChunkID]time.Time // when each chunk was last requested; nil before Base
+	chunks     []board.ChunkID             // those that were behind at Base, in its order, which saves sorting
 	sendAt     time.Time                   // when the next request is due; zero for never
 	repaired   int
 }
 
 // join connects a page, subscribes, and repairs the chunks that are behind. The sink's loop does the rest.
 func (s *sink) join(p *page) error {
+	s.yieldToLoop()
 	conn, err := s.dialer().Dial("tcp4", p.address)
 	if err != nil {
 		return err
@@ -64,7 +66,7 @@ func (s *sink) join(p *page) error {
 	if j.silenceMax, err = s.silenceMax(hello); err != nil {
 		return err
 	}
-	if err := j.catchUp(); err != nil {
+	if err := j.catchUp(s.yieldToLoop); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -90,9 +92,11 @@ func (s *sink) silenceMax(message []byte) (time.Duration, error) {
 	return s.pages.silenceMax, nil
 }
 
-func (j *joining) catchUp() error {
+// catchUp subscribes and repairs. It calls yield before each step.
+func (j *joining) catchUp(yield func()) error {
 	j.sendAt = time.Now()
 	for j.behind == nil || len(j.behind) > 0 {
+		yield()
 		due := j.awaitRequestTime()
 		if err := j.conn.SetDeadline(j.heard.Add(j.silenceMax)); err != nil {
 			return err
@@ -126,8 +130,9 @@ func (j *joining) request() error {
 	}
 	now := time.Now()
 	var repair wire.Repair
-	for chunk, requested := range j.behind {
-		if len(repair.Chunks) < wire.RepairChunksMax && now.Sub(requested) >= pageRepairTimeout {
+	for _, chunk := range j.chunks {
+		requested, behind := j.behind[chunk]
+		if behind && len(repair.Chunks) < wire.RepairChunksMax && now.Sub(requested) >= pageRepairTimeout {
 			j.behind[chunk] = now
 			repair.Chunks = append(repair.Chunks, wire.ChunkAt{Chunk: chunk, Sequence: j.held[chunk]})
 		}
@@ -152,10 +157,11 @@ func (j *joining) receive() error {
 	}
 	decoded, err := wire.DecodeServer(message)
 	if base, ok := decoded.(*wire.Base); ok {
-		j.behind, j.sendAt = map[board.ChunkID]time.Time{}, time.Now()
+		j.behind, j.sendAt = make(map[board.ChunkID]time.Time, len(base.Chunks)), time.Now()
 		for _, at := range base.Chunks {
 			if at.Sequence > j.held[at.Chunk] {
 				j.behind[at.Chunk] = time.Time{}
+				j.chunks = append(j.chunks, at.Chunk)
 			}
 		}
 	}

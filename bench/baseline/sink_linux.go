@@ -28,6 +28,9 @@ var pongFrame = []byte{0x8a, 0x80, 0, 0, 0, 0}
 type sink struct {
 	config SinkConfig
 	epoll  int
+	// reading is locked while the loop has sockets to read. Joining pages wait for it, because they would otherwise
+	// take the thread. The other pages would then stop reading, which real browsers on their own machines do not.
+	reading sync.RWMutex
 
 	mu         sync.Mutex        // guards the fields below, since reconnects add sockets
 	sockets    map[int32]*socket // by descriptor
@@ -90,6 +93,8 @@ func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 	if s.config.Pages {
 		timeoutMs = 0 // joining pages need the thread
 	}
+	s.reading.Lock()
+	defer s.reading.Unlock()
 	for {
 		n, err := unix.EpollWait(s.epoll, events, timeoutMs)
 		if err != nil && err != unix.EINTR {
@@ -116,9 +121,17 @@ func (s *sink) loop(lines *bufio.Reader, input int32, out io.Writer) error {
 			}
 		}
 		if n < len(events) {
+			s.reading.Unlock()
 			time.Sleep(sinkReadEvery)
+			s.reading.Lock()
 		}
 	}
+}
+
+// yieldToLoop waits until the loop has read all sockets.
+func (s *sink) yieldToLoop() {
+	s.reading.RLock()
+	defer s.reading.RUnlock()
 }
 
 func (s *sink) handle(command sinkCommand, out io.Writer) error {
