@@ -85,7 +85,9 @@ func (d *Decider) Decide(f *Facts) Condition {
 func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	onlyPeersHaveStoreMs := d.onlyPeersHaveStore.update(f.NowMs, noStore && f.anyPeerWithout(NoStore))
 	graceMs := int64(longGraceMs)
-	if d.last.HasAny(StoreLost) || slices.ContainsFunc(f.Peers, reportsQuickStore) {
+	// A node without processor time may have answers in its sockets that it has not read yet.
+	isBusy := d.last.HasAny(TimersLate)
+	if d.last.HasAny(StoreLost) || !isBusy && slices.ContainsFunc(f.Peers, reportsQuickStore) {
 		graceMs = StoreGraceMs
 	}
 	storeLost := onlyPeersHaveStoreMs >= graceMs

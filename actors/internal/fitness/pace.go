@@ -47,7 +47,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	timersLate := p.timersLate.update(f.NowMs, stoodStill || f.TimerLag.WorstMs >= laggingMs, newsMs)
 	storeLate := p.storeLate.update(f.NowMs, f.StoreLatency.WorstMs >= laggingMs, slowHoldMs)
 	typicalMs := max(f.StoreLatency.TypicalMs, f.TimerLag.TypicalMs)
-	interrupted := p.trackInterruptions(f, stoodStill)
+	interrupted := p.trackInterruptions(f, timersLate || typicalMs >= laggingMs)
 	symptoms := Lagging.If(typicalMs >= laggingMs) | TimersLate.If(timersLate) | StoreLate.If(storeLate) |
 		Interrupted.If(interrupted)
 
@@ -79,10 +79,10 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 // Interrupted for FlappingMs after two interruptions have begun within FlappingMs.
 //
 // Interruptions do not count in a cluster of two, where the node cannot tell which side is at fault. Nor do they count
-// if the node itself stood still, because the peers' statuses then wait in its sockets.
-func (p *pace) trackInterruptions(f *Facts, stoodStill bool) (interrupted bool) {
-	silence := f.Expected > 1 && f.PeersSilentMs-f.TimerLag.WorstMs > interruptionMs
-	begins := silence && !p.inInterruption && !stoodStill
+// if the node itself is late, because the peers' statuses may then wait in its sockets.
+func (p *pace) trackInterruptions(f *Facts, isLate bool) (interrupted bool) {
+	silence := f.Expected > 1 && f.PeersSilentMs > interruptionMs
+	begins := silence && !p.inInterruption && !isLate
 	p.inInterruption = silence
 	p.justInterrupted.update(f.NowMs, silence, newsMs)
 	isSecond := begins && p.interruptedOnce.isActive(f.NowMs)
