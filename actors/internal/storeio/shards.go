@@ -67,19 +67,8 @@ func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
 	s.call(s.rowReads, to, func() any { return s.readRow(s.node.Store, generation, userID) })
 }
 
-// ReadRowForSession reads a user's row for a new session, and sends wrap(result) to a shard. On a shared store, this
-// read may miss a commit that is under way. That is safe, because the row only gives the session its status, and
-// decides no placement.
-func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
-	reader := store.Confirmed(s.node.Store) // faster, but may miss a commit that the store has not answered yet
-	s.call(s.sessionReads, to, func() any { return wrap(s.readRow(reader, generation, userID)) })
-}
-
 // QueuedRowReads returns how many calls of ReadRow wait to start.
 func (s *Calls) QueuedRowReads() int { return s.rowReads.usage().Queued }
-
-// QueuedSessionReads returns how many calls of ReadRowForSession wait to start.
-func (s *Calls) QueuedSessionReads() int { return s.sessionReads.usage().Queued }
 
 func (s *Calls) readRow(reader store.RowReader, generation uint64, userID board.UserID) user.RowRead {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)

@@ -27,10 +27,8 @@ const (
 	readTimeout = 30 * time.Second
 	// rowReadsMax is how many rows are read at once for user actors. More wait.
 	rowReadsMax = 256
-	// sessionReadsMax is how many rows are read at once for new sessions of users who have no running actor. These
-	// reads have their own queue, so that a crowd that reconnects delays no placement. The limit is far below the
-	// store's own limit on concurrent reads, which these reads share with those for placements.
-	sessionReadsMax = 8
+	// sessionReadsMax is how many requests read rows for new sessions at once (see sessions.go). More wait.
+	sessionReadsMax = 2
 	// blockCallsMax is how many loads, head checks and snapshot writes of blocks run at once. More wait.
 	blockCallsMax = 16
 )
@@ -43,6 +41,8 @@ type Calls struct {
 	blockCalls   *semaphore // limits concurrent reads and snapshots of blocks
 	rowReads     *semaphore // limits concurrent reads of rows for user actors
 	sessionReads *semaphore // limits concurrent reads of rows for new sessions
+	sessionQueue sessionQueue
+	linger       linger
 	planning     plannerCache
 }
 
@@ -56,6 +56,7 @@ func New(n *node.State, crash func(point string)) *Calls {
 		blockCalls:   newSemaphore(blockCallsMax),
 		rowReads:     newSemaphore(rowReadsMax),
 		sessionReads: newSemaphore(sessionReadsMax),
+		linger:       linger{untilMs: map[store.Partition]int64{}},
 	}
 }
 
@@ -63,7 +64,14 @@ func New(n *node.State, crash func(point string)) *Calls {
 // The caller must use the slot with Commit, or return it with ReleaseSlot.
 //
 // An idle node grants the slot at once. Under load, placements collect during the wait, and share one commit.
-func (s *Calls) TakeSlot(grant func()) { s.slots.take(grant) }
+func (s *Calls) TakeSlot(p store.Partition, grant func()) {
+	lingerMs := s.linger.waitMs(p, s.node.MonoMs())
+	if lingerMs == 0 || !s.node.Self.Shared {
+		s.slots.take(grant)
+		return
+	}
+	s.node.Env.After(time.Duration(lingerMs)*time.Millisecond, func() { s.slots.take(grant) })
+}
 
 // ReleaseSlot returns a slot that was not used.
 func (s *Calls) ReleaseSlot() { s.slots.release() }
@@ -82,7 +90,9 @@ func (s *Calls) Slots() Usage { return s.slots.usage() }
 // The caller must hold a slot, except for a commit of the settings, which needs none.
 func (s *Calls) Commit(c *store.Commit, done func(store.Result)) {
 	s.node.Env.Go(func() {
+		startMs := s.node.MonoMs()
 		result, ok := s.commitUntilKnown(c)
+		s.linger.record(c.Partition, startMs, s.node.MonoMs())
 		if c.Partition.Class != store.ClassSettings { // settings take no slot
 			s.slots.release()
 		}
