@@ -143,8 +143,8 @@ func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 	}
 }
 
-// park returns what the shard keeps of an idle user's actor. It keeps the row of a user whose cooldown is running,
-// because that user will probably place again.
+// park returns what the shard keeps of an idle user's actor. It keeps the row, because a user who has placed and
+// stays connected will probably place again.
 //
 // Unlike keepRow, park caches the row even if other nodes share the store. park's row comes from an actor, which got
 // the row from the loaded shard. So if another node changes the row, the shard's next commit conflicts, or the actor
@@ -152,8 +152,10 @@ func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 // between that read and the load would cause no conflict.
 func (a *shardActor) park(m user.IdleReply) *parkedUser {
 	parked := &parkedUser{sessions: m.Sessions}
-	if m.CooldownRow != nil {
-		parked.cachedRead = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.CooldownRow}
+	if m.Row != nil {
+		parked.cachedRead = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.Row}
+	}
+	if m.InCooldown {
 		parked.cooldownRow = &parked.cachedRead.Row
 	}
 	return parked

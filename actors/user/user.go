@@ -45,7 +45,6 @@ type User struct {
 	waitingRequests   []Message // requests that wait for the row, or for the confirmation of an inherited placement
 	sessions          []SessionRef
 	// waitEndsMs is when the user may place again, as of the last accepted placement or sendStatusToAll.
-	// Until then, if the user has sessions, checkIdle gives the shard's actor a copy of the row to cache.
 	waitEndsMs int64
 	bans       []unrecordedBan // bans that wait for BanRecorded, in order
 	out        []Effect        // the effects that the current call will return
@@ -131,14 +130,15 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 func (u *User) emit(e Effect) { u.out = append(u.out, e) }
 
 // checkIdle tells the shard whether the actor may be stopped. A running cooldown needs no actor, because the next actor
-// computes the cooldown from the stored row. The copy in IdleReply.CooldownRow saves reading that row again.
+// computes the cooldown from the stored row. The copy in IdleReply.Row saves reading that row again.
 func (u *User) checkIdle(wallMs int64, m CheckIdle) {
 	reply := IdleReply{
 		User: u.id, MessageCount: m.MessageCount, Idle: !u.Busy() && !u.rowRequested,
 		Sessions: slices.Clone(u.sessions),
 	}
-	if u.loaded && u.waitEndsMs > wallMs && len(u.sessions) > 0 {
-		reply.CooldownRow = new(u.row)
+	if u.loaded && len(u.sessions) > 0 {
+		reply.Row = new(u.row)
+		reply.InCooldown = u.waitEndsMs > wallMs
 	}
 	u.emit(reply)
 }

@@ -198,7 +198,8 @@ type IdleReply struct {
 	MessageCount uint64
 	Idle         bool
 	Sessions     []SessionRef
-	CooldownRow  *store.UserRow // the user's row if the user has sessions and may not place yet; otherwise nil
+	Row          *store.UserRow // the user's row if it is loaded and the user has sessions; otherwise nil
+	InCooldown   bool           // Row is set, and the user may not place yet
 }
 
 func (Answer) userEffect()           {}
