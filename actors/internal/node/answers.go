@@ -25,6 +25,35 @@ type waitingPlacement struct {
 
 func (a *Answers) stripe(id wire.SessionID) *answerStripe { return &a[id%wire.SessionID(len(a))] }
 
+// Limits of the placements that wait for their first answer. See HasRoom.
+const (
+	// stripeWaitingMax is how many sessions of a stripe may wait, which makes about 2,000 for the node.
+	stripeWaitingMax = 32
+	// A session that has waited for promptAnswerMs may send no other placement.
+	promptAnswerMs = 50
+	// After answerLostMs, a placement no longer counts against these limits, because its answer may be lost.
+	answerLostMs = 5000
+)
+
+// HasRoom reports whether the node should pass on another placement. The queues between nodes could hold minutes of
+// work, and the shards would refuse most of it only after that wait. A retry of a waiting placement always has room.
+func (a *Answers) HasRoom(monoMs int64, id wire.SessionID, nonce uint64) bool {
+	s := a.stripe(id)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if earlier, found := s.waiting[id]; found {
+		waitedMs := monoMs - earlier.sinceMs
+		return earlier.nonce == nonce || waitedMs < promptAnswerMs || waitedMs >= answerLostMs
+	}
+	recent := 0
+	for _, placement := range s.waiting {
+		if monoMs-placement.sinceMs < answerLostMs {
+			recent++
+		}
+	}
+	return recent < stripeWaitingMax
+}
+
 // Expect starts timing a placement. A retry does not restart the time.
 func (a *Answers) Expect(monoMs int64, id wire.SessionID, nonce uint64) {
 	s := a.stripe(id)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/traffic"
+	"github.com/placed-board/placed/wire"
 )
 
 // TestAnswers: operators see how long players waited, also if they retried or gave up.
@@ -29,4 +30,22 @@ func TestAnswers(t *testing.T) {
 	a.Expect(1000, 2, 8)
 	a.Forget(6000, 2)
 	check("a request that timed out", traffic.Counts{Timed: 1, WaitedMs: 5000})
+}
+
+// Excess placements must be refused where they enter, but lost answers must not block a node for good.
+func TestRoomForPlacements(t *testing.T) {
+	var a Answers
+	const step = 64 // between sessions of the same stripe
+	for i := range wire.SessionID(stripeWaitingMax) {
+		if !a.HasRoom(0, (i+1)*step, 1) {
+			t.Fatalf("no room for session %d", i)
+		}
+		a.Expect(0, (i+1)*step, 1)
+	}
+	if a.HasRoom(1000, 0, 1) || a.HasRoom(1000, step, 2) {
+		t.Error("there is room for one more session, or for a session's second placement")
+	}
+	if !a.HasRoom(1000, step, 1) || !a.HasRoom(answerLostMs, 0, 1) || !a.HasRoom(answerLostMs, step, 2) {
+		t.Error("there is no room for a retry, or after the answers were lost")
+	}
 }

@@ -70,9 +70,13 @@ func New(n *node.State) *Router {
 	return r
 }
 
-// Place sends a placement to the node that owns the user's shard. If that node cannot be reached, Place itself answers
-// with a refusal.
+// Place sends a placement to the node that owns the user's shard. If that node cannot be reached, or too many
+// placements wait already, Place itself answers with a refusal.
 func (r *Router) Place(m user.PlaceTile) {
+	if r.node.Self.Shared && !r.node.Answers.HasRoom(r.node.MonoMs(), m.ReplyTo.Session, m.Request.Nonce) {
+		r.shed(m)
+		return
+	}
 	r.node.Answers.Expect(r.node.MonoMs(), m.ReplyTo.Session, m.Request.Nonce)
 	addressed := user.Addressed{User: m.Request.User, Message: m}
 	shard := addressed.User.Shard()
@@ -100,6 +104,13 @@ func (r *Router) Place(m user.PlaceTile) {
 	}
 	// The placement was not sent, so it cannot take effect after this refusal.
 	r.Answer(m.ReplyTo, Refusal(m.Request, code, user.BusyRetryMs))
+}
+
+// shed refuses a placement as busy. The answer lacks the tile's colour, which would have to wait for the feed.
+func (r *Router) shed(m user.PlaceTile) {
+	outcome := Refusal(m.Request, board.CodeBusy, user.BusyRetryMs)
+	r.node.Metrics.CountAnswer(&outcome)
+	r.toSession(m.ReplyTo, feed.Answered{Session: m.ReplyTo.Session, Outcome: outcome, ColourLookedUp: true})
 }
 
 // ToUser delivers a message to a user's actor, through the user's shard.
