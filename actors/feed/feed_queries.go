@@ -37,7 +37,14 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {
 	if len(sections) == 0 {
 		return nil
 	}
-	return wire.Prepare(&wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections})
+	// A buffer that grew step by step would be most of the garbage of a crowd that reconnects.
+	const sectionHeaderBytes, tileBytes = 8, 3 // enough for nearly every repair
+	size := wire.SealRoom
+	for i := range sections {
+		size += sectionHeaderBytes + tileBytes*len(sections[i].Tiles) + len(sections[i].Image)
+	}
+	frame := &wire.Frame{Tick: f.frameNumber, Repair: true, Sections: sections}
+	return wire.Seal(wire.AppendServer(make([]byte, wire.SealRoom, size), frame))
 }
 
 // repairSections returns a section for each chunk whose sequence differs from the client's. The section is a run if the

@@ -57,8 +57,10 @@ type Subscriber struct {
 	order        []*session // the same sessions, in the order of writing
 	firstSession int        // the index in order at which eachSession began last
 	unsettled    []*session // the sessions that may need a retry, oldest first; see session.isUnsettled
+	lastRetried  int        // the index in unsettled at which the last tick stopped
 	viewers      int        // how many sessions have subscribed
 
+	repairs repairQueue
 	backlog []update               // frames and settings that are not written to all sessions yet
 	joined  map[span]wire.Prepared // caches concatenated frames of the backlog; see join
 
@@ -260,7 +262,7 @@ func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wi
 		if sess.lagging {
 			sess.markChunksMissed(chunks)
 		} else {
-			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
+			s.queueRepair(wallMs, sess, chunks)
 		}
 	case *wire.GetHashes:
 		s.sendOrQueue(sess, wire.Prepare(s.chunkHashes(m.Chunks)))

@@ -21,6 +21,10 @@ const (
 	heartbeatMsMax = 2 * HeartbeatMs
 )
 
+// retriesPerTickMax is how many sessions one tick retries. If more are unsettled, they take turns. Each retry of a full
+// socket costs a system call, so a whole crowd with full sockets could otherwise fill the processors.
+const retriesPerTickMax = 32
+
 // isUnsettled reports whether the session waits for its socket, the feed or its user's shard.
 func (sess *session) isUnsettled() bool {
 	return sess.lagging || sess.state == sessionResuming || sess.registration.due || sess.registration.sentMs != 0
@@ -41,8 +45,10 @@ func (s *Subscriber) onTick(wallMs int64) {
 	}
 	s.pruneUnsettled()
 	s.registerDue(wallMs)
-	for _, sess := range s.unsettled {
-		s.retry(wallMs, sess)
+	s.requestQueuedRepairs(wallMs)
+	for range min(len(s.unsettled), retriesPerTickMax) {
+		s.lastRetried = (s.lastRetried + 1) % len(s.unsettled)
+		s.retry(wallMs, s.unsettled[s.lastRetried])
 	}
 	s.sendHeartbeatIfDue(wallMs)
 }

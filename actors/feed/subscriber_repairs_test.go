@@ -1,0 +1,34 @@
+package feed
+
+import (
+	"testing"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/wire"
+)
+
+// Clients repeat their requests while the feed is slow. If each reached the feed, it would never catch up.
+func TestRepairsOfACrowdWaitAndMerge(t *testing.T) {
+	f := newCrowdFixture(t)
+	for id := range wire.SessionID(3) {
+		f.openViewer(id)
+	}
+	ask := func(id wire.SessionID, sequence uint64) SubscriberMessage {
+		return FromClient{Session: id, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: sequence}}}}
+	}
+	wantRequest := func(cause SubscriberMessage, id wire.SessionID, sequence uint64) {
+		t.Helper()
+		got := coretest.One[ToFeed](t, f.sub.Receive(f.nowMs, cause)).Message.(GetRepair)
+		if got.Session != id || len(got.Chunks) != 1 || got.Chunks[0].Sequence != sequence {
+			t.Errorf("got %+v, want one chunk from %d for session %d", got, sequence, id)
+		}
+	}
+	wantRequest(ask(0, 1), 0, 1)
+	for _, m := range []SubscriberMessage{ask(1, 7), ask(2, 1), ask(1, 5), ask(1, 7), SubscriberTick{}} {
+		coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, m))
+	}
+	wantRequest(RepairReply{Session: 0}, 1, 5)
+	f.nowMs += feedTimeoutMs // the feed's answer is lost
+	wantRequest(SubscriberTick{}, 2, 1)
+	coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, RepairReply{Session: 2}))
+}
