@@ -90,6 +90,7 @@ func (a *feedActor) monoSeconds() int64 { return a.node.MonoMs() / 1000 }
 func (a *feedActor) poll(wallMs, afterMs int64) {
 	wasLoading := a.node.Loading.Count() > 0 // read first, because makeFrame may end the loading
 	frameDue := a.fanout.Poll(a.node.MonoMs(), afterMs)
+	a.node.Saturated.Store(a.node.Self.Shared && a.fanout.Saturated(a.node.MonoMs(), a.node.Online.Sessions()))
 	if frameDue && a.mayMakeFrame() {
 		a.makeFrame(wallMs)
 	}
@@ -140,7 +141,7 @@ func (a *feedActor) execute(effects []feed.Effect) {
 			if _, ok := e.Message.(feed.FramePublished); ok {
 				a.node.Metrics.Frames.Inc()
 			}
-			if _, ok := e.Message.(feed.SettingsPublished); ok {
+			if _, ok := e.Message.(feed.SettingsPublished); ok && !a.node.Saturated.Load() {
 				a.fanout.Hurry() // so that all viewers learn of the new settings at nearly the same time
 			}
 			a.router.ToSubscribers(e.Message)

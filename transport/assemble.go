@@ -113,7 +113,9 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		settings:    deps.Board.Settings,
 		authRecheck: cfg.AuthRecheck,
 	}
-	s.admission = &admission{clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory}
+	s.admission = &admission{
+		clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory, saturated: deps.Board.Saturated,
+	}
 	s.adminToken = newAdminToken(cfg, s.clients, s.metrics, s.log)
 	return nil
 }

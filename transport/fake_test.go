@@ -26,6 +26,7 @@ type operations interface {
 
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
+	saturated  atomic.Bool
 	lostDuties atomic.Uint32 // a duty.Set
 
 	operations
@@ -308,6 +309,8 @@ func (f *fakeSystem) OtherWatchers() int         { return 0 }
 func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
+
+func (f *fakeSystem) Saturated() bool { return f.saturated.Load() }
 
 func (*fakeSystem) SetAccessCheck(func()) {}
 

@@ -26,6 +26,8 @@ const (
 	// average over about averageWindow polls.
 	pollLateMs    = 5
 	averageWindow = 200
+	// saturatedShare is the share of late polls above which the processors count as full.
+	saturatedShare = 0.1
 
 	// A pause lasts the write's duration times a factor, divided by the number of subscribers that may
 	// write at once.
@@ -102,6 +104,13 @@ func (f *Fanout) Ask(nowMs int64, subscriber int) {
 
 // Hurry skips the pauses for one round, so that everybody learns of new settings at nearly the same time.
 func (f *Fanout) Hurry() { f.hurried = f.subscribers }
+
+// Saturated reports whether a large crowd competes with placements for the processors, so that many polls are late.
+// sessions is the number of the node's sessions.
+func (f *Fanout) Saturated(nowMs int64, sessions int) bool {
+	placing := f.placedMs != 0 && nowMs-f.placedMs < roundMsMax // a saturated node may see no placement for seconds
+	return sessions > smallCrowd && placing && f.lateShare > saturatedShare
+}
 
 // Grant returns the subscribers that may write now. Call Done for each of them.
 func (f *Fanout) Grant(nowMs int64) (subscribers []int) {

@@ -118,3 +118,24 @@ func TestFanoutSkipsPausesForNewSettings(t *testing.T) {
 		t.Errorf("%d permits came without a pause, want a round of 4 and the next one", granted)
 	}
 }
+
+// A saturated node turns viewers away, so it takes a crowd, placements and late polls together.
+func TestSaturation(t *testing.T) {
+	for _, c := range []struct {
+		sessions      int
+		lateMs        int64
+		placing, want bool
+	}{{10_000, 20, true, true}, {smallCrowd, 20, true, false}, {10_000, 2, true, false}, {10_000, 20, false, false}} {
+		f := NewFanout(32, 2)
+		var nowMs int64
+		for range 100 {
+			nowMs += PollMs + c.lateMs
+			if f.Poll(nowMs, PollMs); c.placing {
+				f.Placed(nowMs)
+			}
+		}
+		if f.Saturated(nowMs, c.sessions) != c.want {
+			t.Errorf("%+v: got %v", c, !c.want)
+		}
+	}
+}

@@ -60,6 +60,7 @@ type State struct {
 
 	rules atomic.Pointer[partition.Rules]
 
+	Saturated   atomic.Bool            // see query.Reader.Saturated
 	CheckAccess atomic.Pointer[func()] // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
 }
 

@@ -79,6 +79,10 @@ func (r *Reader) BlockDelays() user.BlockDelays {
 // Readiness reports whether the node can serve, and if not, why.
 func (r *Reader) Readiness() board.Readiness { return r.health.Readiness() }
 
+// Saturated reports whether a crowd and its placements fill the processors of a node on Cassandra. More work at once
+// could make that node so late that its peers take it for dead.
+func (r *Reader) Saturated() bool { return r.node.Saturated.Load() }
+
 // SetAccessCheck sets the function that disconnects everybody who may no longer see the board. The feed calls it before
 // the next frame if the board has become private, or if the node was too late to know. The function may block.
 func (r *Reader) SetAccessCheck(check func()) { r.node.CheckAccess.Store(&check) }
