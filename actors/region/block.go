@@ -128,8 +128,10 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 	case SnapshotDone:
 		b.snapshotDone(wallMs, m)
 	case EnsureLoaded:
-		if b.loaded && !m.SkipIfLoaded { // advance loads an unloaded block, and blockLoaded publishes its images
+		if b.loaded { // otherwise advance starts the load, and blockLoaded publishes the images
 			b.publishImages(thisNode)
+		}
+		if b.loaded && !m.SkipHeadCheck {
 			b.emit(CheckHead{Block: b.id, Generation: b.generation})
 		}
 	case HeadChecked:

@@ -56,8 +56,8 @@ type HeadChecked struct {
 // already also checks its head.
 // From: a feed that starts, a retired region, or the node after a change of owners.
 type EnsureLoaded struct {
-	Block        board.BlockID
-	SkipIfLoaded bool // a block that is loaded already does nothing
+	Block         board.BlockID
+	SkipHeadCheck bool // there is no sign that another node has committed to the block
 }
 
 // GetImages asks for the current images of a block's chunks.

@@ -128,12 +128,12 @@ func (m *Member) TakeOver(change router.ViewChange) {
 	}
 }
 
-// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns. Blocks that are loaded already cost
-// nothing, unless recheck is set: they then look for commits of other nodes, and are published again.
+// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns. Blocks that are loaded already do not
+// call the store, unless recheck is set: they then look for commits of other nodes.
 func (m *Member) LoadOwnedBlocks(blocks []board.BlockID, recheck bool) {
 	for _, b := range blocks {
 		if m.router.OwnsBlock(b) {
-			m.router.ToBlock(b, region.EnsureLoaded{Block: b, SkipIfLoaded: !recheck})
+			m.router.ToBlock(b, region.EnsureLoaded{Block: b, SkipHeadCheck: !recheck})
 		}
 	}
 }
