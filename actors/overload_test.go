@@ -45,7 +45,11 @@ func TestLateNodeChecksAccessBeforeItsNextFrame(t *testing.T) {
 		for i := range 30 {
 			go all.a.node.place(fmt.Sprint("user", i), 0, 1, i*10, i*70%300)
 		}
-		<-time.After(6 * time.Second)
+		<-time.After(time.Second)
+		if all.c.node.AwaitSettings(t.Context()) || !all.b.node.AwaitSettings(t.Context()) {
+			t.Error("want only the late node to refuse requests")
+		}
+		<-time.After(2 * time.Second)
 		all.c.wantWithout(duty.ShowTiles | duty.ShowRecords)
 		all.a.wantFaults()
 

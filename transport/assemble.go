@@ -152,7 +152,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Clients: s.clients,
 		Metrics: set,
 	})
-	s.events = &eventStream{streams: s.streams, clients: s.clients, access: s.access, duties: deps.Board.Duties}
+	s.events = &eventStream{streams: s.streams, clients: s.clients, access: s.access, board: deps.Board}
 }
 
 func limitConfig(cfg *Config) limit.Config {

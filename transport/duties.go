@@ -23,7 +23,7 @@ const dutiesCheckEvery = time.Second
 func (s *Server) checkDuty(r *http.Request) error {
 	duties := s.deps.Board.Duties()
 	if duties == duty.All || duties.Has(dutyFor(r.URL.Path)) {
-		return nil
+		return s.awaitSettings(r)
 	}
 	if duties.Has(duty.TakePlayers) { // the node is late, but has no fault
 		return problem.Refusal(board.CodeBusy, 0)
@@ -35,6 +35,14 @@ func (s *Server) checkDuty(r *http.Request) error {
 	refusal := problem.Refusal(code, 0)
 	refusal.Detail = "this server has a fault, and may be out of date: try again, to reach another one"
 	return refusal
+}
+
+// awaitSettings delays a request until the node knows whether new settings have made the board private.
+func (s *Server) awaitSettings(r *http.Request) error {
+	if dutyFor(r.URL.Path) == 0 || s.deps.Board.AwaitSettings(r.Context()) {
+		return nil
+	}
+	return problem.Refusal(board.CodeBusy, 0)
 }
 
 // dutyFor returns the duty that a public path needs. A new route is safe without an entry here.
@@ -70,7 +78,7 @@ func sendAwayIfFaulty(duties duty.Set, sessions *ws.Server) {
 	}
 }
 
-// checkViewers does the work of dutiesWorker and strangersWorker at once. The feed's next frame waits for it.
+// checkViewers immediately closes the sessions that may no longer see the board. The feed's next frame waits for it.
 func (s *Server) checkViewers() {
 	sendAwayIfFaulty(s.deps.Board.Duties(), s.sessions)
 	if s.access.private() {

@@ -44,6 +44,15 @@ func TestOutdatedNodeShowsNothing(t *testing.T) {
 	})
 }
 
+// Settings that the node has only heard of may have made the board private.
+func TestRequestsWaitForNewSettings(t *testing.T) {
+	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
+		h.fake.lacksSettings.Store(true)
+		wantProblem(t, "a chunk", h.do("GET", chunksPrefix+"0/0", ""), 503, "busy")
+		wantStatus(t, "the balancer", h.do("GET", balancerCheck, ""), 200)
+	})
+}
+
 func TestBalancerCheck(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
 		h.fake.ready = board.Readiness{Reasons: []string{"store: down for all"}}

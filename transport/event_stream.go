@@ -20,7 +20,7 @@ type eventStream struct {
 	streams *stream.Server
 	clients *limit.Clients
 	access  *access
-	duties  func() duty.Set
+	board   BoardReader
 }
 
 // getEvents answers GET /api/v1/events with placements as server-sent events.
@@ -35,7 +35,8 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 	}
 	signedOut := e.access.signedOutCheck(r)
 	request.Refused = func() bool {
-		return e.access.private() && signedOut(time.Now()) || !e.duties().Has(duty.ShowRecords)
+		isCurrent := e.board.Duties().Has(duty.ShowRecords) && e.board.AwaitSettings(r.Context())
+		return !isCurrent || e.access.private() && signedOut(time.Now())
 	}
 	return e.streams.Serve(w, r, request)
 }

@@ -26,8 +26,9 @@ type operations interface {
 
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
-	saturated  atomic.Bool
-	lostDuties atomic.Uint32 // a duty.Set
+	saturated     atomic.Bool
+	lacksSettings atomic.Bool
+	lostDuties    atomic.Uint32 // a duty.Set
 
 	operations
 	operate.ClusterInfo
@@ -311,6 +312,8 @@ func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
 
 func (f *fakeSystem) Saturated() bool { return f.saturated.Load() }
+
+func (f *fakeSystem) AwaitSettings(context.Context) bool { return !f.lacksSettings.Load() }
 
 func (*fakeSystem) SetAccessCheck(func()) {}
 

@@ -103,8 +103,9 @@ func (p *Peers) recordSettings(from string, version uint64) {
 
 // HaveNewerSettings reports whether a peer has settings that this node has yet to read.
 func (p *Peers) HaveNewerSettings() (newer bool) {
-	if p.node.Role == node.RoleOwnerWithEdges {
-		return false // after a restore, an edge may still report a version that no longer exists
+	// An owner ignores its edges: after a restore, an edge may still report a version that no longer exists.
+	if p.node.Network == nil || p.node.Role == node.RoleOwnerWithEdges {
+		return false
 	}
 	own := p.node.Rules().Version()
 	p.Each(func(_ string, peer *PeerStatus) { newer = newer || peer.SettingsVersion > own })
