@@ -6,11 +6,12 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
-// HiccupMs is how long a node may stand still, or be out of reach, without counting as faulty (invariant I11).
+// HiccupMs is how long a node may stand still without counting as faulty (invariant I11).
 const HiccupMs = 4000
 
-// With these limits, a node finds its fault within about 7 s. Invariant I10 in ARCHITECTURE.md promises that the board
-// works again after 15 s, so the load balancer and the browsers have the remaining time to react.
+// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. Invariant I10 in
+// ARCHITECTURE.md promises that the board works again after 15 s, so the load balancer and the browsers have the
+// remaining time to react.
 const (
 	// storeSilentMs is how long the store can be silent before it counts as unreachable.
 	// The node probes the store every second.
@@ -120,7 +121,7 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale)
 	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
 
-	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, unless the records are current first.
+	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, or until the records are current.
 	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | Behind.If(behind) |
 		TilesStale.If(lacksRecords && tilesStale)
 }

@@ -52,9 +52,10 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 		Interrupted.If(interrupted)
 
 	starvingMs := p.starving.update(f.NowMs, f.TimerLag.TypicalMs >= slowMs)
+	halfArePunctual := f.isHalf(f.healthyWithout(TimersLate))
 	wasSlow := p.slow.isActive(f.NowMs)
-	starves := starvingMs >= newsMs && (wasSlow || f.isHalf(f.healthyWithout(TimersLate)))
-	// A single node may be lucky with an uneven store, so the proof takes two.
+	starves := starvingMs >= newsMs && (wasSlow || halfArePunctual)
+	// Require two quick peers, because one may just be lucky with an uneven store.
 	quickStores := f.healthyWithout(StoreLate)
 	waitingMs := p.waiting.update(f.NowMs, f.StoreLatency.BestMs >= slowMs)
 	waitsForStore := waitingMs >= newsMs && quickStores >= 2 && f.isHalf(quickStores)
@@ -63,11 +64,12 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	// A node that was starved needs time to read the records that it has missed.
 	starved := p.starved.update(f.NowMs, starves, recordsCatchUpMs)
 
+	// Only the statuses that arrive after an interruption show whether the peers were interrupted or late too.
+	reconnected := !p.inInterruption && p.justInterrupted.isActive(f.NowMs)
+	unstable := p.unstable.update(f.NowMs, interrupted && reconnected && halfArePunctual, FlappingMs)
+
 	// A node with these faults is better than no node, so they count only while other nodes can take over.
 	halfAreHealthy := f.isHalf(f.healthyWithout(0))
-	// Only the statuses that arrive after an interruption show whether the peers were interrupted too.
-	reconnected := !p.inInterruption && p.justInterrupted.isActive(f.NowMs)
-	unstable := p.unstable.update(f.NowMs, interrupted && reconnected && halfAreHealthy, FlappingMs)
 	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
 	// two other members, it assumes that its own network has failed.
 	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore

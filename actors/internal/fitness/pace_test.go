@@ -114,3 +114,19 @@ func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 		}
 	}
 }
+
+// Repeated silence is the node's own fault only if its peers have noticed nothing.
+func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
+	for symptom, want := range map[Condition]bool{0: true, TimersLate: false, Interrupted: false} {
+		var d Decider
+		f, unstable := Facts{ClockTrusted: true, Expected: 2}, false
+		for _, silentMs := range slices.Repeat([]int64{1000, 2000, 3000, 0, 0, 0}, 2) {
+			peer := Other{Condition: Reported | symptom.If(silentMs == 0)} // the news comes after the silence
+			f.NowMs, f.PeersSilentMs, f.Peers = f.NowMs+1000, silentMs, []Other{peer, peer}
+			unstable = d.Decide(&f).HasAny(Unstable) || unstable
+		}
+		if unstable != want {
+			t.Errorf("with the peers' symptom %b: got unstable = %v", symptom, unstable)
+		}
+	}
+}
