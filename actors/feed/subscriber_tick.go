@@ -21,7 +21,7 @@ const (
 	heartbeatMsMax = 2 * HeartbeatMs
 )
 
-// retriesPerTickMax is how many sessions one tick retries. If more are unsettled, they take turns. Each retry of a full
+// retriesPerTickMax is how many sessions one tick retries. If more are waiting, they take turns. Each retry of a full
 // socket costs a system call, so a whole crowd with full sockets could otherwise fill the processors.
 const retriesPerTickMax = 32
 
@@ -46,11 +46,20 @@ func (s *Subscriber) onTick(wallMs int64) {
 	s.pruneUnsettled()
 	s.registerDue(wallMs)
 	s.requestQueuedRepairs(wallMs)
-	for range min(len(s.unsettled), retriesPerTickMax) {
-		s.lastRetried = (s.lastRetried + 1) % len(s.unsettled)
-		s.retry(wallMs, s.unsettled[s.lastRetried])
-	}
+	s.retrySome(wallMs)
 	s.sendHeartbeatIfDue(wallMs)
+}
+
+// retrySome retries the sessions that wait for their socket or the feed. It continues where the last tick stopped.
+func (s *Subscriber) retrySome(wallMs int64) {
+	retries := 0
+	for visited := 0; visited < len(s.unsettled) && retries < retriesPerTickMax; visited++ {
+		s.lastRetried = (s.lastRetried + 1) % len(s.unsettled)
+		if sess := s.unsettled[s.lastRetried]; sess.lagging || sess.state == sessionResuming {
+			retries++
+			s.retry(wallMs, sess)
+		}
+	}
 }
 
 // pruneUnsettled removes the sessions that have closed or settled from s.unsettled.
@@ -77,9 +86,7 @@ func (s *Subscriber) sendHeartbeatIfDue(wallMs int64) {
 // retry lets a lagging session try to catch up. If the feed has not answered a GetResume in time, the session gets a
 // base instead.
 func (s *Subscriber) retry(wallMs int64, sess *session) {
-	if sess.lagging || sess.state == sessionResuming {
-		s.writeBacklogTo(wallMs, sess, withoutHeartbeat)
-	}
+	s.writeBacklogTo(wallMs, sess, withoutHeartbeat)
 	if sess.lagging {
 		s.catchUp(wallMs, sess)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Each new session needs its user's row. A node makes only a few requests for these rows at once, so that a crowd that
+// Each new session needs its user's row. A node limits its concurrent requests for these rows, so that a crowd that
 // reconnects leaves the store to the placements. The reads that wait for the same shard then share one request.
 
 // sessionBatchMax is how many rows one request reads. Further reads wait for the next request.

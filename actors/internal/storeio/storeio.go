@@ -28,7 +28,9 @@ const (
 	// rowReadsMax is how many rows are read at once for user actors. More wait.
 	rowReadsMax = 256
 	// sessionReadsMax is how many requests read rows for new sessions at once (see sessions.go). More wait.
-	sessionReadsMax = 2
+	// sessionBatchesMax replaces it if one request can read many rows.
+	sessionReadsMax   = 64
+	sessionBatchesMax = 2
 	// blockCallsMax is how many loads, head checks and snapshot writes of blocks run at once. More wait.
 	blockCallsMax = 16
 )
@@ -49,13 +51,17 @@ type Calls struct {
 // New returns the Calls of a node. crash is called before and after each commit, with a name from package crashpoint,
 // so that a test can kill the node there.
 func New(n *node.State, crash func(point string)) *Calls {
+	sessionReads := sessionReadsMax
+	if _, batches := n.Store.(store.BatchReader); batches {
+		sessionReads = sessionBatchesMax
+	}
 	return &Calls{
 		node:         n,
 		crash:        crash,
 		slots:        newSemaphore(n.Store.Capabilities().Slots),
 		blockCalls:   newSemaphore(blockCallsMax),
 		rowReads:     newSemaphore(rowReadsMax),
-		sessionReads: newSemaphore(sessionReadsMax),
+		sessionReads: newSemaphore(sessionReads),
 		linger:       linger{untilMs: map[store.Partition]int64{}},
 	}
 }
