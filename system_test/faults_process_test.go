@@ -43,8 +43,8 @@ func processesInARow(tr *trial) {
 	tr.killAndRestart(tr.cluster.nodes[2])
 	tr.crashAndRestart(tr.cluster.nodes[1], crashpoint.AfterShardCommit)
 	tr.crashAndRestart(tr.cluster.nodes[0], crashpoint.AfterBlockCommit)
-	tr.pauseAndResume(tr.cluster.nodes[1], 2*time.Second)
-	tr.cluster.nodes[0].signal(syscall.SIGHUP) // with nothing to reload, it must keep running
+	tr.pauseAndResume(tr.cluster.nodes[1], 8*time.Second) // long enough for a takeover
+	tr.cluster.nodes[0].signal(syscall.SIGHUP)            // with nothing to reload, it must keep running
 	tr.killAllAndRestart()
 	tr.drainAndRestart(tr.cluster.nodes[2])
 	tr.finish()

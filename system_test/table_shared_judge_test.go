@@ -4,10 +4,8 @@ package system_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -57,12 +55,6 @@ type statusHistory struct {
 	overloaded map[string]bool
 }
 
-// overloadStatus is the part of the cluster's status that I11 concerns.
-type overloadStatus struct {
-	Faults     []board.Fault `json:"faults"`
-	Overloaded []string      `json:"overloaded"`
-}
-
 func startSharedJudge(s *sharedSite, row sharedRow) *sharedJudge {
 	s.readTimeout = overloadedTimeout
 	j := &sharedJudge{sharedSite: s, row: row, privacy: newPrivacyJudge(s), statuses: map[*node]*statusHistory{}}
@@ -94,7 +86,9 @@ func (j *sharedJudge) probeViewers(ctx context.Context) {
 
 func (j *sharedJudge) probeStatus(ctx context.Context, n *node, history *statusHistory) {
 	asked := time.Now()
-	status, err := n.overloadStatus()
+	limited, cancel := context.WithTimeout(j.t.Context(), overloadedTimeout)
+	defer cancel()
+	status, err := n.admin().Cluster(limited)
 	if err != nil || len(status.Faults) > 0 || len(status.Overloaded) > 0 {
 		j.abnormal.record(asked, "the status of %s was %+v, %v", n.url, status, err)
 	} else if why := n.whyNotReady(); why != "" {
@@ -104,24 +98,9 @@ func (j *sharedJudge) probeStatus(ctx context.Context, n *node, history *statusH
 		history.faults[fmt.Sprintf("%s (%s)", f.Machine, f.Kind)] = f.Detail
 	}
 	for _, word := range status.Overloaded {
-		history.overloaded[word] = true
+		history.overloaded[string(word)] = true
 	}
 	load.Sleep(ctx, probeEvery)
-}
-
-func (n *node) overloadStatus() (status overloadStatus, _ error) {
-	ctx, cancel := context.WithTimeout(n.t.Context(), overloadedTimeout)
-	defer cancel()
-	token := "Authorization: Bearer " + n.token()
-	result, err := tryRequest(ctx, http.DefaultClient, http.MethodGet, n.adminURL+"/admin/v1/cluster", "", token)
-	if err != nil {
-		return status, err
-	}
-	if result.status != http.StatusOK {
-		return status, fmt.Errorf("status %d: %s", result.status, result.body)
-	}
-	err = json.Unmarshal(result.body, &status)
-	return status, err
 }
 
 // watchOverload runs the overload, and lets the host act meanwhile.
