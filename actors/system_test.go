@@ -254,7 +254,8 @@ func TestReadsForNewSessionsAreBounded(t *testing.T) {
 	}, func(n *testNode) {
 		for n.store.QueuedSessionReads() < parkedReadsMax {
 			n.store.ReadRowForSession(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
-			synctest.Wait()                                                                                        // a request that starts takes its reads out of the queue
+			// A request that starts takes its reads out of the queue.
+			synctest.Wait()
 		}
 		synctest.Wait()
 		before := hanging.begun.Load()

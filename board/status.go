@@ -103,7 +103,7 @@ type NodeReport struct {
 	Edge            bool   `json:"edge,omitempty"` // only holds sessions, and never owns shards or regions
 	Heard           bool   `json:"heard"`          // it has sent its status recently; otherwise the fields below are zero
 	Ready           bool   `json:"ready"`
-	SkewMs          int64  `json:"skew_ms"`  // clock offset from the reporting node
+	SkewMs          int64  `json:"skew_ms"`  // the clock offset from the reporting node that no delay explains
 	Sessions        int    `json:"sessions"` // websockets
 	Online          int    `json:"online"`   // people, however many sessions each has
 	Shards          int    `json:"shards"`   // owned by this node

@@ -14,7 +14,7 @@ const (
 	heartbeatEvery = 500 * time.Millisecond
 	linkTimeout    = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
 	// isolationRounds is for how many rounds of heartbeats a node may reach too few members before it is Isolated.
-	// Meanwhile, gossip removes the members that are dead or frozen, so that their survivor does not blame itself.
+	// Meanwhile, gossip removes the members that are dead or frozen, so that a remaining node is not Isolated.
 	isolationRounds = 6
 	// heartbeatBacklogMax is a queue length in bytes. A member with a longer queue gets no heartbeat, because it would arrive too late.
 	heartbeatBacklogMax = 1 << 16

@@ -4806,7 +4806,7 @@ components:
         edge: {type: boolean, description: "It only holds sessions, and never owns shards or regions. Absent if false."}
         heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}
         ready: {type: boolean}
-        skew_ms: {type: integer, format: int64, description: Clock offset from the responding node.}
+        skew_ms: {type: integer, format: int64, description: The clock offset from the responding node that no delay explains.}
         sessions: {$ref: "#/components/schemas/Count"}
         online: {$ref: "#/components/schemas/Count"}
         shards: {$ref: "#/components/schemas/Count"}

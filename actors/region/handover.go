@@ -18,7 +18,7 @@ func (b *Block) headChecked(wallMs int64, m HeadChecked) {
 	}
 	if m.Head.Version <= b.commits.Version {
 		// No other node has committed. Double the interval at most once for each periodic check. When two groups of
-		// nodes merge, EnsureLoaded causes an extra check, and a few extra doublings would delay the next check by minutes.
+		// nodes merge, EnsureLoaded causes an extra check, and extra doublings would delay the next check by minutes.
 		if b.checkIsPeriodic {
 			b.headCheck.BackOff(wallMs)
 		}

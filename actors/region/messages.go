@@ -53,7 +53,7 @@ type HeadChecked struct {
 }
 
 // EnsureLoaded asks a region to publish a block's images, loading the block if necessary. A block that is loaded
-// already also checks its head.
+// already also checks its head, unless SkipHeadCheck is set.
 // From: a feed that starts, a retired region, or the node after a change of owners.
 type EnsureLoaded struct {
 	Block         board.BlockID

@@ -96,7 +96,7 @@ const (
 	// With one thread, all work stops during each sync of the disk, until Go notices the wait.
 	threadsMin = 2
 	// Go looks for input promptly only while a thread is idle. If a crowd keeps all threads busy, the messages of peers
-	// and of Cassandra wait for seconds, and the node seems dead.
+	// and of Cassandra wait for seconds, and the node seems dead. Half of the threads may write to the crowd.
 	cassandraThreadsMin = 6
 )
 

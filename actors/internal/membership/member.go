@@ -109,7 +109,7 @@ func (m *Member) ViewChanged() {
 	m.node.Env.Go(func() { m.TakeOver(change) })
 }
 
-// TakeOver loads and publishes the stored blocks that this node has gained, because a previous owner may not have
+// TakeOver loads and publishes the stored blocks that this node owns, because a previous owner may not have
 // published its last commits. Unless a member has left, TakeOver first lets the previous owners finish their commits.
 func (m *Member) TakeOver(change router.ViewChange) {
 	if m.node.Role != node.RolePeer {
@@ -128,8 +128,8 @@ func (m *Member) TakeOver(change router.ViewChange) {
 	}
 }
 
-// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns. Blocks that are loaded already do not
-// call the store, unless recheck is set: they then look for commits of other nodes.
+// LoadOwnedBlocks loads and publishes each of the given blocks that this node owns. Blocks that are loaded already do
+// not call the store, unless recheck is set: they then look for commits of other nodes.
 func (m *Member) LoadOwnedBlocks(blocks []board.BlockID, recheck bool) {
 	for _, b := range blocks {
 		if m.router.OwnsBlock(b) {

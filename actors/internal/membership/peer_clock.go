@@ -3,14 +3,14 @@ package membership
 const (
 	// driftMs is how far a peer's clock may drift between two measurements, which are StatusEveryMs apart.
 	driftMs = 1
-	// oneWayFadeMs is how much the best one-way reading loses with each newer reading.
+	// oneWayFadeMs is how far the estimated offset of an older release may fall with each status.
 	oneWayFadeMs = 25
 )
 
 // peerClock is what this node has measured of a peer's clock: an interval that contains the peer's offset. The offset
 // is the peer's wall clock minus this node's monotonic clock, so it survives a jump of this node's wall clock.
 //
-// A delayed message gives a wide interval, but never a wrong one. So a delay cannot look like a wrong clock.
+// A delay only widens the interval of a measurement, so it cannot look like a wrong clock.
 type peerClock struct {
 	measured      bool
 	lowMs, highMs int64

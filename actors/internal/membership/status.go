@@ -13,8 +13,8 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// StatusEveryMs is how often a node sends its status to all other members. The status includes the node's condition, its
-// settings version, and how many placements its blocks have.
+// StatusEveryMs is how often a node sends its status to all other members. The status includes the node's condition,
+// its settings version, and how many placements its blocks have.
 const StatusEveryMs = 1000
 
 // countTimeout is how long a status waits for the feed's counts. A longer wait would make a busy node seem silent.

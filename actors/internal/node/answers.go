@@ -36,7 +36,7 @@ const (
 )
 
 // HasRoom reports whether the node should pass on another placement. The queues between nodes could hold minutes of
-// work, and the shards would refuse most of it only after that wait. A retry of a waiting placement always has room.
+// work, and the shards would refuse most of it only after that wait. An unanswered placement may be retried.
 func (a *Answers) HasRoom(monoMs int64, id wire.SessionID, nonce uint64) bool {
 	s := a.stripe(id)
 	s.mu.Lock()

@@ -1138,7 +1138,7 @@ export type NodeReport = {
     /** @description The node has sent its status recently. Otherwise the fields that it reports are zero. */
     readonly heard: boolean;
     readonly ready: boolean;
-    /** @description Clock offset from the responding node. */
+    /** @description The clock offset from the responding node that no delay explains. */
     readonly skew_ms: number;
     readonly sessions: Count;
     readonly online: Count;

@@ -53,7 +53,8 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 		fmt.Fprintf(w, "fault (%s): %v\n", fault.Kind, fault)
 	}
 	for _, resource := range r.Overloaded {
-		fmt.Fprintf(w, "overloaded: most nodes wait for the %s. If this lasts, add capacity or raise the cooldown\n", resource)
+		const advice = "If this lasts, add capacity or raise the cooldown"
+		fmt.Fprintf(w, "overloaded: most nodes wait for the %s. %s\n", resource, advice)
 	}
 	if u := r.Upgrade; len(u.Waiting) > 0 {
 		fmt.Fprintf(w, "These features cannot be turned on yet: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
