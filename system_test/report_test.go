@@ -151,7 +151,7 @@ func verdict(tr *trial, rec *recorder, short bool) string {
 
 // anchor is the fragment of a heading. It has no dots.
 func anchor(name string) string {
-	return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(name))
+	return strings.NewReplacer(" ", "-", ".", "", ":", "", ",", "").Replace(strings.ToLower(name))
 }
 
 func (r *campaignReport) write() {
