@@ -19,7 +19,11 @@ func (c *Cluster) sendHeartbeats() {
 			badRounds = 0
 		}
 		c.linksMu.Unlock()
-		isolated := badRounds > isolationRounds
+		roundsMax := isolationRounds
+		if c.isStarved() && !c.isolated.Load() {
+			roundsMax = starvedIsolationRounds
+		}
+		isolated := badRounds > roundsMax
 		c.reroute()
 		heartbeat := appendFaults(nil, faults)
 		for i := range v.Members {

@@ -184,7 +184,11 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 
 // refutationWait is how long a member stays in the view after gossip has declared it dead. A running member refutes
 // that claim at once. The claim is often wrong if it comes from a node that has just stood still or lost its network.
-const refutationWait = 1500 * time.Millisecond
+// A starved node waits starvedRefutationWait instead.
+const (
+	refutationWait        = 1500 * time.Millisecond
+	starvedRefutationWait = 7 * time.Second
+)
 
 // removeMember removes a member that has left, or starts the refutationWait of a dead member. memberlist reports both
 // in the same way, so a member counts as having left if its last state was Draining.
@@ -199,14 +203,18 @@ func (c *Cluster) removeMember(n *memberlist.Node) {
 		delete(c.others, n.Name)
 		return
 	}
-	c.declaredDead[n.Name] = time.Now()
-	time.AfterFunc(refutationWait, c.requestViewUpdate)
+	wait := refutationWait
+	if c.isStarved() {
+		wait = starvedRefutationWait
+	}
+	c.declaredDead[n.Name] = time.Now().Add(wait)
+	time.AfterFunc(wait, c.requestViewUpdate)
 }
 
 // removeDead removes the members that have not refuted their death in time. The caller holds mu.
 func (c *Cluster) removeDead() {
-	for name, at := range c.declaredDead {
-		if time.Since(at) >= refutationWait {
+	for name, deadline := range c.declaredDead {
+		if !time.Now().Before(deadline) {
 			delete(c.declaredDead, name)
 			delete(c.others, name)
 		}

@@ -15,7 +15,8 @@ const (
 	linkTimeout    = 5 * time.Second // without a heartbeat the link is down; a new connection may take over 4 s
 	// isolationRounds is for how many rounds of heartbeats a node may reach too few members before it is Isolated.
 	// Meanwhile, gossip removes the members that are dead or frozen, so that a remaining node is not Isolated.
-	isolationRounds = 6
+	isolationRounds        = 6
+	starvedIsolationRounds = 18 // the same for a starved node, which keeps dead members for longer
 	// heartbeatBacklogMax is a queue length in bytes. A member with a longer queue gets no heartbeat, because it would arrive too late.
 	heartbeatBacklogMax = 1 << 16
 )

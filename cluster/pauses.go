@@ -6,9 +6,10 @@ import (
 )
 
 const (
-	pauseTick = 100 * time.Millisecond // how often the process checks whether it was paused
-	pauseMin  = time.Second            // the shortest gap between two checks that counts as a pause
-	lagWindow = 10                     // the lag is a moving average over about this many checks
+	pauseTick  = 100 * time.Millisecond // how often the process checks whether it was paused
+	pauseMin   = time.Second            // the shortest gap between two checks that counts as a pause
+	lagWindow  = 10                     // the lag is a moving average over about this many checks
+	starvedLag = 30 * time.Millisecond  // see isStarved
 )
 
 // detectPauses notices that the process did not run for a while, because it was stopped or its machine was
@@ -36,6 +37,9 @@ func (c *Cluster) detectPauses() {
 func (c *Cluster) recordLag(late time.Duration) {
 	c.lag.Add((int64(min(late, pauseTick)) - c.lag.Load()) / lagWindow)
 }
+
+// isStarved reports whether this process has so little processor time that its peers' packets may wait unread.
+func (c *Cluster) isStarved() bool { return time.Duration(c.lag.Load()) >= starvedLag }
 
 // mayHaveBeenDropped reports whether a member may have taken this node for dead during a pause. A member of another
 // release may be less patient than this node: releases up to 0.6.0 wait for only about pauseMin.

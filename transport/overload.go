@@ -27,7 +27,7 @@ const (
 	readAheadBytesMax = place2017.FormBytesMax + 1
 	// saturatedConnects is how many websockets a saturated node opens in a second. It tells the others to try later.
 	// The gate cannot pace them, because most of their cost comes after the request: the status and the repairs.
-	saturatedConnects = 35
+	saturatedConnects = 50
 )
 
 // admission keeps an overloaded node useful. Requests to the API wait at one gate for a slot, placements first.

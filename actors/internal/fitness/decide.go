@@ -180,7 +180,10 @@ func (d *Decider) judgeGroup(f *Facts) Condition {
 	} else if !tied && !outnumbered {
 		d.staysCutOff = false
 	}
-	cutOff := d.cutOff.update(f.NowMs, outnumbered || d.staysCutOff || f.Isolated, tilesCatchUpMs)
+	// A node without processor time may only be late in reading its peers' statuses.
+	isStarved := d.last.HasAny(TimersLate) && d.last.HasAny(Lagging)
+	isProven := outnumbered && (!isStarved || outnumberedMs >= HiccupMs)
+	cutOff := d.cutOff.update(f.NowMs, isProven || d.staysCutOff || f.Isolated, tilesCatchUpMs)
 	aloneAgainstCluster := len(own) == 1 && f.ForeignNodes > 1
 	return CutOff.If(cutOff) | LostTieBreak.If(lostTie) | OtherBoard.If(aloneAgainstCluster)
 }

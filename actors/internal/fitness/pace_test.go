@@ -130,3 +130,19 @@ func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
 		}
 	}
 }
+
+// A starved node may read the roster before its peers' statuses. That must not cost it its viewers at once.
+func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
+	for lagMs, wantMs := range map[int64]int64{0: 0, 300: HiccupMs} {
+		var d Decider
+		f := Facts{Address: "a", ClockTrusted: true, TimerLag: always(lagMs)}
+		d.Decide(&f)
+		f.Outsiders = []Other{{Group: []string{"b", "c"}}}
+		for f.NowMs < 60_000 && !d.Decide(&f).HasAny(CutOff) {
+			f.NowMs += 1000
+		}
+		if f.NowMs != wantMs {
+			t.Errorf("with timers %d ms late: cut off after %d ms, want %d", lagMs, f.NowMs, wantMs)
+		}
+	}
+}
