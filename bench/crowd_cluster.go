@@ -197,7 +197,10 @@ func (r *clusterCrowd) play(ctx context.Context) error {
 	}
 	r.ended.Store(true)
 	r.logf("disconnect the viewers, and check the board")
-	err = errors.Join(err, r.disconnect(ctx), <-placed)
+	if err := r.disconnect(ctx); err != nil { // the viewers are gone anyway, and the board must still be checked
+		r.logf("%v", err)
+	}
+	err = errors.Join(err, <-placed)
 	for _, report := range r.reports {
 		report()
 	}
