@@ -1,22 +1,27 @@
 package feed
 
 // Every client that reconnects asks for repairs, and asks again if the answer is slow. In a crowd, these requests could
-// keep the feed from making frames, so that more clients fall behind. So a subscriber with a crowd passes on one
-// request at a time. A session's waiting requests merge, and a repeated request adds no work.
+// keep the feed from making frames, so that more clients fall behind. So a subscriber with a crowd passes on a few
+// requests at a time. A session's waiting requests merge, and a repeated request adds no work.
 
 import (
 	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
+
+// runningRepairsMax is how many clients' repairs a subscriber with a crowd awaits at once. Further requests wait.
+// On full processors, the feed needs a second to answer, so a lower limit would make the clients time out.
+const runningRepairsMax = 8
 
 // repairQueue holds the clients' requests for repairs that the feed has not got yet.
 type repairQueue struct {
 	sessions []*session // those with wantedRepairs, oldest first, each at most once
-	running  bool       // the feed has not answered the last request
-	sentMs   int64      // when that request was sent
+	running  int        // how many requests the feed has not answered
+	sentMs   int64      // when the last request was sent
 }
 
 // queueRepair adds a client's request to those that its session waits for. For each chunk, the lowest sequence counts.
@@ -24,19 +29,27 @@ func (s *Subscriber) queueRepair(wallMs int64, sess *session, chunks []wire.Chun
 	if len(sess.wantedRepairs) == 0 && len(chunks) > 0 {
 		s.repairs.sessions = append(s.repairs.sessions, sess)
 	}
-	wanted := append(sess.wantedRepairs, chunks...)
-	slices.SortFunc(wanted, func(a, b wire.ChunkAt) int {
-		return cmp.Or(cmp.Compare(a.Chunk, b.Chunk), cmp.Compare(a.Sequence, b.Sequence))
-	})
-	sess.wantedRepairs = slices.CompactFunc(wanted, func(a, b wire.ChunkAt) bool { return a.Chunk == b.Chunk })
+	for _, c := range chunks {
+		i, found := slices.BinarySearchFunc(sess.wantedRepairs, c.Chunk, compareChunk)
+		if found {
+			sess.wantedRepairs[i].Sequence = min(sess.wantedRepairs[i].Sequence, c.Sequence)
+		} else {
+			sess.wantedRepairs = slices.Insert(sess.wantedRepairs, i, c)
+		}
+	}
 	s.requestQueuedRepairs(wallMs)
 }
 
-// requestQueuedRepairs passes the waiting requests to the feed: all of them or, in a crowd, the next one.
+func compareChunk(c wire.ChunkAt, id board.ChunkID) int { return cmp.Compare(c.Chunk, id) }
+
+// requestQueuedRepairs passes the waiting requests to the feed, as far as runningRepairsMax allows.
 func (s *Subscriber) requestQueuedRepairs(wallMs int64) {
 	q := &s.repairs
 	for len(q.sessions) > 0 {
-		if s.crowded() && q.running && !partition.Elapsed(wallMs, q.sentMs, feedTimeoutMs) {
+		if partition.Elapsed(wallMs, q.sentMs, s.repairTimeoutMs()) {
+			q.running = 0 // the answers are lost
+		}
+		if s.crowded() && q.running >= runningRepairsMax {
 			return
 		}
 		sess := q.sessions[0]
@@ -45,15 +58,16 @@ func (s *Subscriber) requestQueuedRepairs(wallMs int64) {
 		chunks := slices.DeleteFunc(sess.wantedRepairs, func(c wire.ChunkAt) bool { return !sess.follows(c.Chunk) })
 		sess.wantedRepairs = nil
 		if s.isOpen(sess) {
-			q.running, q.sentMs = true, wallMs
+			q.running++
+			q.sentMs = wallMs
 			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
 		}
 	}
 }
 
-// lagRepairTimeoutMs returns how long a lagging session waits for the feed before it asks again. Asking again discards
-// the first answer, so a crowd that asks too early would never catch up.
-func (s *Subscriber) lagRepairTimeoutMs() int64 {
+// repairTimeoutMs returns after how long a repair counts as lost. A lagging session then asks again, and discards the
+// first answer. So a crowd that asks too early would never catch up.
+func (s *Subscriber) repairTimeoutMs() int64 {
 	if s.crowded() {
 		return HeartbeatMs
 	}

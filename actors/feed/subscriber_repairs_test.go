@@ -23,12 +23,14 @@ func TestRepairsOfACrowdWaitAndMerge(t *testing.T) {
 			t.Errorf("got %+v, want one chunk from %d for session %d", got, sequence, id)
 		}
 	}
-	wantRequest(ask(0, 1), 0, 1)
+	for range runningRepairsMax {
+		wantRequest(ask(0, 1), 0, 1)
+	}
 	for _, m := range []SubscriberMessage{ask(1, 7), ask(2, 1), ask(1, 5), ask(1, 7), SubscriberTick{}} {
 		coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, m))
 	}
 	wantRequest(RepairReply{Session: 0}, 1, 5)
-	f.nowMs += feedTimeoutMs // the feed's answer is lost
+	f.nowMs += HeartbeatMs // the feed's answers are lost
 	wantRequest(SubscriberTick{}, 2, 1)
 	coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, RepairReply{Session: 2}))
 }

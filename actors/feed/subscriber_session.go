@@ -26,7 +26,7 @@ type session struct {
 	inUnsettled     bool                     // the session is in Subscriber.unsettled
 	settingsUnsent  bool                     // the settings changed while the session lagged
 	missed          map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
-	wantedRepairs   []wire.ChunkAt           // what the client has asked for, while the session is in the repairQueue
+	wantedRepairs   []wire.ChunkAt           // the client's requests in the repairQueue, sorted by chunk
 	repairID        uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs   int64                    // when the last GetRepair or GetResume was sent
 	basesUnsent     int                      // how many wire.Subscribe messages still need a wire.Base
@@ -199,7 +199,7 @@ func (s *Subscriber) catchUp(wallMs int64, sess *session) {
 	if !sentAll {
 		return
 	}
-	awaitsRepair := sess.repairID != 0 && !partition.Elapsed(wallMs, sess.requestedAtMs, s.lagRepairTimeoutMs())
+	awaitsRepair := sess.repairID != 0 && !partition.Elapsed(wallMs, sess.requestedAtMs, s.repairTimeoutMs())
 	if awaitsRepair {
 		return
 	}
@@ -261,7 +261,7 @@ func (s *Subscriber) requestRepair(wallMs int64, sess *session) {
 // sendRepair passes the feed's repair on to its session.
 func (s *Subscriber) sendRepair(wallMs int64, m RepairReply) {
 	if m.RepairID == 0 {
-		s.repairs.running = false
+		s.repairs.running = max(0, s.repairs.running-1)
 		s.requestQueuedRepairs(wallMs)
 	}
 	sess := s.findAndWriteBacklog(wallMs, m.Session)
