@@ -52,7 +52,7 @@ type Cluster struct {
 
 	mu             sync.Mutex               // guards the fields below
 	others         map[string]Member        // copies of memberlist's members, by name
-	declaredDead   map[string]time.Time     // until when each of the others that gossip calls dead may refute that
+	declaredDead   map[string]time.Time     // for each member that gossip has declared dead, its deadline to refute that
 	knownAddresses map[string]addressRecord // gossip addresses of members and of former ones
 	probing        map[string]bool          // members that probeMember is checking
 }

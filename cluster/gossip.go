@@ -41,7 +41,7 @@ func (c *Cluster) startGossip() error {
 	m.EnableCompression = false // gossip packets are too small to gain from it. Members read both forms
 	m.GossipInterval = gossipEvery
 	m.SuspicionMult = c.config.SuspicionMult
-	// memberlist can stretch both timeouts. We fix them, so that a silent node is always dropped after the same time.
+	// memberlist can stretch both timeouts. We fix them, so that gossip declares a death after a known time.
 	m.SuspicionMaxTimeoutMult = 1
 	m.AwarenessMaxMultiplier = 1
 	m.TCPTimeout = joinTimeout

@@ -14,7 +14,7 @@ import (
 )
 
 // runningRepairsMax is how many clients' repairs a subscriber with a crowd awaits at once. Further requests wait.
-// On full processors, the feed needs a second to answer, so a lower limit would make the clients time out.
+// On full processors, the feed answers slowly, so a lower limit would make the clients time out.
 const runningRepairsMax = 8
 
 // repairQueue holds the clients' requests for repairs that the feed has not got yet.
