@@ -46,12 +46,17 @@ func TestLateNodeChecksAccessBeforeItsNextFrame(t *testing.T) {
 			go all.a.node.place(fmt.Sprint("user", i), 0, 1, i*10, i*70%300)
 		}
 		<-time.After(time.Second)
-		if all.c.node.AwaitSettings(t.Context()) || !all.b.node.AwaitSettings(t.Context()) {
+		if all.c.node.AwaitCurrent(t.Context(), duty.ShowTiles) || !all.b.node.AwaitCurrent(t.Context(), duty.ShowTiles) {
 			t.Error("want only the late node to refuse requests")
 		}
-		<-time.After(2 * time.Second)
 		all.c.wantWithout(duty.ShowTiles | duty.ShowRecords)
 		all.a.wantFaults()
+
+		eventually(t, "the settings arrive", func() bool { return all.c.node.Settings().Private })
+		all.c.wantWithout(duty.ShowTiles | duty.ShowRecords)
+		if !all.c.node.AwaitCurrent(t.Context(), duty.ShowRecords) {
+			t.Error("a sign-in is refused, although the node has the settings and is about to resume")
+		}
 
 		all.wantHealthyAfter(10 * time.Second)
 		if checks.Load() != 1 || !viewer.has(isMessage[*wire.Frame]) {

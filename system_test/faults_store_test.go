@@ -173,6 +173,9 @@ func (tr *trial) awaitStoreDown(n *node) {
 // idleUsers connects one user to each node. They are ready to place, but send nothing.
 func (tr *trial) idleUsers() []*painter {
 	tr.t.Helper()
+	for _, n := range tr.cluster.nodes {
+		n.awaitReady() // a node that has lost the store passes placements on sooner than it signs people in
+	}
 	var users []*painter
 	for i := range tr.cluster.nodes {
 		u := &painter{name: board.UserID(fmt.Sprintf("idle user %d", i)), random: rand.New(rand.NewPCG(seed, uint64(i)))}

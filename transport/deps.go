@@ -46,8 +46,8 @@ type BoardReader interface {
 	Readiness() board.Readiness
 	// Duties returns what the node may do now.
 	Duties() duty.Set
-	// AwaitSettings waits until the node has the newest settings that it has heard of, or returns false.
-	AwaitSettings(ctx context.Context) bool
+	// AwaitCurrent waits until the node has the duties, and the newest settings that it has heard of, or returns false.
+	AwaitCurrent(ctx context.Context, needed duty.Set) bool
 	// Saturated reports whether the node has too little processor time for many new websockets at once.
 	Saturated() bool
 	// SetAccessCheck sets the function that closes the websockets of those who may no longer see the board.

@@ -19,12 +19,13 @@ import (
 // dutiesCheckEvery is how long a websocket may stay open after the node has lost the right to show tiles.
 const dutiesCheckEvery = time.Second
 
-// checkDuty returns a problem if the node must leave a public request to the other nodes.
+// checkDuty returns a problem if the node may be too outdated for a public request. On a late node, it first waits.
 func (s *Server) checkDuty(r *http.Request) error {
-	duties := s.deps.Board.Duties()
-	if duties == duty.All || duties.Has(dutyFor(r.URL.Path)) {
-		return s.awaitSettings(r)
+	needed := dutyFor(r.URL.Path)
+	if needed == 0 || s.deps.Board.AwaitCurrent(r.Context(), needed) {
+		return nil
 	}
+	duties := s.deps.Board.Duties()
 	if duties.Has(duty.TakePlayers) { // the node is late, but has no fault
 		return problem.Refusal(board.CodeBusy, 0)
 	}
@@ -35,14 +36,6 @@ func (s *Server) checkDuty(r *http.Request) error {
 	refusal := problem.Refusal(code, 0)
 	refusal.Detail = "this server has a fault, and may be out of date: try again, to reach another one"
 	return refusal
-}
-
-// awaitSettings delays a request until the node knows whether new settings have made the board private.
-func (s *Server) awaitSettings(r *http.Request) error {
-	if dutyFor(r.URL.Path) == 0 || s.deps.Board.AwaitSettings(r.Context()) {
-		return nil
-	}
-	return problem.Refusal(board.CodeBusy, 0)
 }
 
 // dutyFor returns the duty that a public path needs. A new route is safe without an entry here.

@@ -35,7 +35,7 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 	}
 	signedOut := e.access.signedOutCheck(r)
 	request.Refused = func() bool {
-		isCurrent := e.board.Duties().Has(duty.ShowRecords) && e.board.AwaitSettings(r.Context())
+		isCurrent := e.board.Duties().Has(duty.ShowRecords) && e.board.AwaitCurrent(r.Context(), duty.ShowRecords)
 		return !isCurrent || e.access.private() && signedOut(time.Now())
 	}
 	return e.streams.Serve(w, r, request)

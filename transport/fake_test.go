@@ -313,7 +313,9 @@ func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.C
 
 func (f *fakeSystem) Saturated() bool { return f.saturated.Load() }
 
-func (f *fakeSystem) AwaitSettings(context.Context) bool { return !f.lacksSettings.Load() }
+func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {
+	return f.Duties().Has(needed) && !f.lacksSettings.Load()
+}
 
 func (*fakeSystem) SetAccessCheck(func()) {}
 
