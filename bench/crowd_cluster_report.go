@@ -119,6 +119,11 @@ func (r *clusterCrowd) reportKill(before, after crowdSample, back *recovery) {
 	r.count("killViews", "new views, summed over the nodes", change.views)
 	r.count("killFaults", "faults named", len(change.faults))
 	r.count("killRequests", "requests to Cassandra", change.requests.Total())
+	for _, purpose := range change.requests.Names() {
+		if 100*change.requests[purpose] >= change.requests.Total() {
+			r.totals.Add("  "+purpose, change.requests[purpose])
+		}
+	}
 	r.count("repairedChunks", "chunks repaired for returning viewers", after.viewers.Repaired-before.viewers.Repaired)
 	r.total("ackAfterKillSeconds", "seconds to an acknowledgement, p99",
 		r.answers.PercentileFrom(before.at.Sub(r.placing.Start()), 99).Seconds())

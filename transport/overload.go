@@ -5,8 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
@@ -25,9 +23,6 @@ const (
 	// readAheadBytesMax is how much of a body is read before the gate. A request with more gives up its slot.
 	// The largest placement is a form of the 2017 API, and it must keep its slot.
 	readAheadBytesMax = place2017.FormBytesMax + 1
-	// saturatedConnects is how many websockets a saturated node opens in a second. It tells the others to try later.
-	// The gate cannot pace them, because most of their cost comes after the request: the status and the repairs.
-	saturatedConnects = 50
 )
 
 // admission keeps an overloaded node useful. Requests to the API wait at one gate for a slot, placements first.
@@ -36,10 +31,6 @@ type admission struct {
 	clients    *limit.Clients
 	identifier *auth.Identifier
 	memory     memlimit.Limit
-	saturated  func() bool
-
-	connectsMu sync.Mutex   // guards connects
-	connects   limit.Bucket // of saturatedConnects
 }
 
 // ungatedPrefixes begin the paths of the API that never wait, because a page needs them to show the board.
@@ -59,10 +50,6 @@ func (a *admission) enter(r *http.Request) (leave func(), err error) {
 		return func() {}, nil
 	}
 	class := a.classOf(r)
-	if class == limit.Connecting && !a.mayConnect() {
-		a.recordRefusal(r, class)
-		return nil, problem.Refusal(board.CodeBusy, overloadRetryMs)
-	}
 	bodyComplete := readAhead(r)
 	leave, ok := a.gate.Enter(r.Context(), class)
 	if !ok {
@@ -74,17 +61,6 @@ func (a *admission) enter(r *http.Request) (leave func(), err error) {
 		leave()
 	}
 	return leave, nil
-}
-
-// mayConnect reports whether the node has time for another websocket.
-func (a *admission) mayConnect() bool {
-	if !a.saturated() {
-		return true
-	}
-	a.connectsMu.Lock()
-	defer a.connectsMu.Unlock()
-	_, ok := a.connects.Take(time.Now(), 1, time.Second/saturatedConnects, saturatedConnects)
-	return ok
 }
 
 // recordRefusal counts a refusal, for the warnings that operators see.

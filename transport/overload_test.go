@@ -172,26 +172,3 @@ func TestClassesOfRequests(t *testing.T) {
 		}
 	}
 }
-
-// The viewers of a dead node must not take the processors from the placements, and must not wait on an idle node.
-func TestOnlyASaturatedNodePacesWebsockets(t *testing.T) {
-	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
-		for _, c := range []struct {
-			saturated bool
-			path      string
-			want      int
-		}{{false, websocketPath, 200}, {true, websocketPath, saturatedConnects}, {true, placementsPath, 200}} {
-			h.fake.saturated.Store(c.saturated)
-			admitted := 0
-			for range 200 {
-				if leave, err := h.admission.enter(httptest.NewRequest("GET", c.path, nil)); err == nil {
-					admitted++
-					leave()
-				}
-			}
-			if admitted != c.want {
-				t.Errorf("%+v: admitted %d requests", c, admitted)
-			}
-		}
-	})
-}

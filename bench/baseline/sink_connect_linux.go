@@ -99,6 +99,9 @@ func (s *sink) upgrade(conn net.Conn, reader *bufio.Reader, number int, timeout 
 	if s.config.Protocol != "" {
 		request += "Sec-WebSocket-Protocol: " + s.config.Protocol + "\r\n"
 	}
+	if s.config.Pages { // a busy node tells only browsers to wait longer
+		request += "Origin: http://" + conn.RemoteAddr().String() + "\r\n"
+	}
 	if len(s.config.Tokens) > 0 {
 		request += "Authorization: Bearer " + s.config.Tokens[number] + "\r\n"
 	}

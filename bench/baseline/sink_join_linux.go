@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -37,11 +38,17 @@ type joining struct {
 	conn       net.Conn
 	reader     *bufio.Reader
 	silenceMax time.Duration
-	subscribe  []byte                      // the framed message
-	behind     map[board.ChunkID]time.Time // when each chunk was last requested; nil before Base
-	chunks     []board.ChunkID             // those that were behind at Base, in its order, which saves sorting
-	sendAt     time.Time                   // when the next request is due; zero for never
+	subscribe  []byte // the framed message
+	hasBase    bool
+	behind     []staleChunk // sorted by ID, as in Base
+	sendAt     time.Time    // when the next request is due; zero for never
 	repaired   int
+}
+
+// staleChunk is a chunk that needs a repair.
+type staleChunk struct {
+	wire.ChunkAt
+	requestedMs int64 // Unix time of the last request; 0 for none
 }
 
 // join connects a page, subscribes, and repairs the chunks that are behind. The sink's loop does the rest.
@@ -95,7 +102,7 @@ func (s *sink) silenceMax(message []byte) (time.Duration, error) {
 // catchUp subscribes and repairs. It calls yield before each step.
 func (j *joining) catchUp(yield func()) error {
 	j.sendAt = time.Now()
-	for j.behind == nil || len(j.behind) > 0 {
+	for !j.hasBase || len(j.behind) > 0 {
 		yield()
 		due := j.awaitRequestTime()
 		if err := j.conn.SetDeadline(j.heard.Add(j.silenceMax)); err != nil {
@@ -123,18 +130,18 @@ func (j *joining) awaitRequestTime() bool {
 
 // request sends the subscription, or after Base one batch of repairs.
 func (j *joining) request() error {
-	if j.behind == nil {
+	if !j.hasBase {
 		j.sendAt = time.Time{}
 		_, err := j.conn.Write(j.subscribe)
 		return err
 	}
 	now := time.Now()
-	var repair wire.Repair
-	for _, chunk := range j.chunks {
-		requested, behind := j.behind[chunk]
-		if behind && len(repair.Chunks) < wire.RepairChunksMax && now.Sub(requested) >= pageRepairTimeout {
-			j.behind[chunk] = now
-			repair.Chunks = append(repair.Chunks, wire.ChunkAt{Chunk: chunk, Sequence: j.held[chunk]})
+	repair := wire.Repair{Chunks: make([]wire.ChunkAt, 0, wire.RepairChunksMax)}
+	nowMs := now.UnixMilli()
+	for i, chunk := range j.behind {
+		if len(repair.Chunks) < wire.RepairChunksMax && nowMs-chunk.requestedMs >= pageRepairTimeout.Milliseconds() {
+			j.behind[i].requestedMs = nowMs
+			repair.Chunks = append(repair.Chunks, chunk.ChunkAt)
 		}
 	}
 	if len(repair.Chunks) == 0 {
@@ -157,35 +164,38 @@ func (j *joining) receive() error {
 	}
 	decoded, err := wire.DecodeServer(message)
 	if base, ok := decoded.(*wire.Base); ok {
-		j.behind, j.sendAt = make(map[board.ChunkID]time.Time, len(base.Chunks)), time.Now()
+		j.hasBase, j.sendAt = true, time.Now()
+		j.behind = make([]staleChunk, 0, len(base.Chunks))
 		for _, at := range base.Chunks {
-			if at.Sequence > j.held[at.Chunk] {
-				j.behind[at.Chunk] = time.Time{}
-				j.chunks = append(j.chunks, at.Chunk)
+			if held := j.held[at.Chunk]; at.Sequence > held {
+				j.behind = append(j.behind, staleChunk{ChunkAt: wire.ChunkAt{Chunk: at.Chunk, Sequence: held}})
 			}
 		}
 	}
 	if notice, ok := decoded.(*wire.Notice); ok && notice.RetryMs > 0 { // the node has dropped a request
 		j.sendAt = time.Now().Add(max(pageRetryMin, time.Duration(notice.RetryMs)*time.Millisecond))
-		for chunk := range j.behind {
-			j.behind[chunk] = time.Time{}
+		for i := range j.behind {
+			j.behind[i].requestedMs = 0
 		}
 	}
 	return err
 }
 
 func (j *joining) receiveFrame(message []byte) error {
-	var chunks []board.ChunkID
+	chunks := make([]board.ChunkID, 0, wire.RepairChunksMax)
 	_, repair, err := wire.DecodeFrame(message, func(section *wire.Section) error {
 		chunks = append(chunks, section.Chunk)
 		return nil
 	})
-	for _, chunk := range chunks {
-		if repair && !j.behind[chunk].IsZero() {
-			delete(j.behind, chunk)
-			j.repaired++
-		}
+	if !repair {
+		return err
 	}
+	before := len(j.behind)
+	j.behind = slices.DeleteFunc(j.behind, func(stale staleChunk) bool {
+		_, arrived := slices.BinarySearch(chunks, stale.Chunk)
+		return arrived && stale.requestedMs != 0
+	})
+	j.repaired += before - len(j.behind)
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"sync"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -174,13 +175,24 @@ func (s *sink) read(fd int32, buffer []byte) {
 	if socket == nil {
 		return
 	}
-	switch n, err := unix.Read(socket.fd, buffer); {
+	switch n, err := transfer(unix.SYS_RECVFROM, socket.fd, buffer); {
 	case err == unix.EAGAIN || err == unix.EINTR:
 	case err != nil || n == 0:
 		s.drop(socket)
 	default:
 		s.received(socket, buffer[:n])
 	}
+}
+
+// transfer receives or sends without blocking. It bypasses Go's scheduler, which on full cores takes a short call for
+// a blocking one, and then spends more time on switching threads than the call takes.
+func transfer(call uintptr, fd int, b []byte) (int, error) {
+	const flags = unix.MSG_DONTWAIT | unix.MSG_NOSIGNAL
+	n, _, errno := unix.RawSyscall6(call, uintptr(fd), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), flags, 0, 0)
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(n), nil
 }
 
 func (s *sink) received(socket *socket, p []byte) {
@@ -191,7 +203,7 @@ func (s *sink) received(socket *socket, p []byte) {
 	delivered := false
 	closed := socket.frames.feed(p,
 		func(byte) { delivered = true },
-		func() { _, _ = unix.Write(socket.fd, pongFrame) }) // if the send buffer is full, the next ping will do
+		func() { _, _ = transfer(unix.SYS_SENDTO, socket.fd, pongFrame) }) // if the send buffer is full, the next ping will do
 	if delivered {
 		s.deliveries++
 		if socket.page != nil {

@@ -96,7 +96,7 @@ func (p *player) begin(e measure.Event) {
 		// Omit the turn half of the time, so that the server cannot use it to reject the concurrent placements.
 		known = known && p.draws.Uint64()&1 == 0
 	}
-	if !known {
+	if !known || p.storm.config.Impatient { // an unanswered placement may have used the known turn
 		turn = 0
 	}
 	sameNonce := copies > 1 && p.draws.Uint64()&1 == 0
@@ -272,7 +272,8 @@ func (p *player) resendLater(a *attempt, waitMs int64) {
 }
 
 func (p *player) resend(a *attempt) {
-	if a.settled || p.storm.ending.Load() {
+	// A node recognises a retry without a turn only until the user's next placement, so impatient users never retry.
+	if a.settled || p.storm.ending.Load() || p.storm.config.Impatient {
 		return
 	}
 	p.storm.counts.resent.Add(1)
