@@ -13,6 +13,8 @@ const (
 	quickCommitMs = 30
 	lingerFactor  = 8
 	lingerMsMax   = 600
+	// saturatedLingerMsMax replaces lingerMsMax while a crowd fills the processors.
+	saturatedLingerMsMax = 1500
 	// commitWindow is the number of recent commits over which their duration is averaged, roughly.
 	commitWindow = 16
 )
@@ -27,13 +29,13 @@ type linger struct {
 }
 
 // record notes a commit. The ops shard never lingers, because it carries out the moderators' removals.
-func (l *linger) record(p store.Partition, startMs, endMs int64) {
+func (l *linger) record(p store.Partition, startMs, endMs, limitMs int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	tookMs := min(endMs-startMs, lingerMsMax) // so that one outage counts little
 	l.commitMs += (float64(tookMs) - l.commitMs) / commitWindow
 	if p != store.Shard(board.OpsShard) {
-		l.untilMs[p] = endMs + min((int64(l.commitMs)-quickCommitMs)*lingerFactor, lingerMsMax)
+		l.untilMs[p] = endMs + min((int64(l.commitMs)-quickCommitMs)*lingerFactor, limitMs)
 	}
 }
 

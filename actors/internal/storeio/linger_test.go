@@ -15,8 +15,8 @@ func TestOnlyBusyPartitionsOfASlowStoreLinger(t *testing.T) {
 	for _, c := range []struct{ commitMs, wantMs int64 }{{25, 0}, {200, lingerMsMax}, {5, 0}} {
 		for range 30 {
 			nowMs += c.commitMs
-			l.record(busy, nowMs-c.commitMs, nowMs)
-			l.record(ops, nowMs-c.commitMs, nowMs)
+			l.record(busy, nowMs-c.commitMs, nowMs, lingerMsMax)
+			l.record(ops, nowMs-c.commitMs, nowMs, lingerMsMax)
 		}
 		got := [3]int64{l.waitMs(busy, nowMs), l.waitMs(idle, nowMs), l.waitMs(ops, nowMs)}
 		if want := [3]int64{c.wantMs}; got != want {

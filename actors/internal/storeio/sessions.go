@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -17,6 +18,9 @@ import (
 
 // sessionBatchMax is how many rows one request reads. Further reads wait for the next request.
 const sessionBatchMax = 100
+
+// saturatedBatchPause follows each request of a saturated node, so that more reads share the next request.
+const saturatedBatchPause = 400 * time.Millisecond
 
 // sessionRead is a call of ReadRowForSession.
 type sessionRead struct {
@@ -79,6 +83,9 @@ func (s *Calls) readSessionBatch(shard int) {
 	rows := store.Prefetch(ctx, s.node.Store, store.Shard(shard), keys)
 	for _, read := range batch {
 		s.node.Env.Send(read.to, read.wrap(s.readRow(rows, read.generation, read.user)))
+	}
+	if s.node.Saturated.Load() {
+		s.node.Env.Sleep(saturatedBatchPause)
 	}
 	s.sessionReads.release()
 }

@@ -98,7 +98,11 @@ func (s *Calls) Commit(c *store.Commit, done func(store.Result)) {
 	s.node.Env.Go(func() {
 		startMs := s.node.MonoMs()
 		result, ok := s.commitUntilKnown(c)
-		s.linger.record(c.Partition, startMs, s.node.MonoMs())
+		limitMs := int64(lingerMsMax)
+		if s.node.Saturated.Load() {
+			limitMs = saturatedLingerMsMax
+		}
+		s.linger.record(c.Partition, startMs, s.node.MonoMs(), limitMs)
 		if c.Partition.Class != store.ClassSettings { // settings take no slot
 			s.slots.release()
 		}
