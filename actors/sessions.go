@@ -61,6 +61,13 @@ func (s *Sessions) ReceivePlace(id wire.SessionID, place *wire.Place, sender pla
 	s.submit(request, sender, to)
 }
 
+// Shed returns the refusal of a placement that exceeds the node's capacity, for the caller to send. If the node has
+// room, ok is false, and the caller goes on to ReceivePlace.
+func (s *Sessions) Shed(id wire.SessionID, place *wire.Place) (refusal board.PlaceOutcome, ok bool) {
+	at := board.Point{X: place.X, Y: place.Y}
+	return s.router.Shed(id, board.PlaceRequest{Turn: place.Turn, Nonce: place.Nonce, At: at})
+}
+
 // submit sends a placement to the user's core, together with the facts about its sender. Every API passes here.
 func (s *Sessions) submit(request board.PlaceRequest, sender player.Sender, replyTo user.SessionRef) {
 	s.router.Place(user.PlaceTile{Request: request, ReplyTo: replyTo, Facts: sender.Facts, OnTurn: sender.OnTurn})

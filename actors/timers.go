@@ -68,7 +68,7 @@ func (s *System) startTimers() {
 		}
 	}
 	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
-		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online()})
+		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online(), SubscribeEveryMs: s.subscribeEveryMs()})
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)
@@ -79,6 +79,17 @@ func (s *System) startTimers() {
 		s.timers.Go(s.Member.AwaitBlocks)
 	}
 	s.health.Check()
+}
+
+// subscribeEveryMs returns feed.SubscriberTick.SubscribeEveryMs. A saturated node admits one new viewer in the time of
+// one call to the store. That time grows with the load, so new viewers get only what the placements leave.
+func (s *System) subscribeEveryMs() int64 {
+	if !s.node.Saturated.Load() {
+		return 0
+	}
+	const everyMsMin, everyMsMax = 20, 500 // for the whole node
+	everyMs := min(max(s.health.StoreLatencyMs(), everyMsMin), everyMsMax)
+	return everyMs * int64(len(s.node.Subscribers))
 }
 
 // mayHaveCrowd reports whether some subscriber may have a crowd: so many viewers that feed.Fanout paces its writes. It

@@ -113,9 +113,7 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		settings:    deps.Board.Settings,
 		authRecheck: cfg.AuthRecheck,
 	}
-	s.admission = &admission{
-		clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory, saturated: deps.Board.Saturated,
-	}
+	s.admission = &admission{clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory}
 	s.adminToken = newAdminToken(cfg, s.clients, s.metrics, s.log)
 	return nil
 }
@@ -129,6 +127,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Groups:            groupChanges,
 		Clients:           s.clients,
 		Metrics:           set,
+		Saturated:         deps.Board.Saturated,
 		Loaded:            deps.Board.Loaded,
 		Draining:          s.health.draining.Load,
 		RefusesPlacements: s.health.refusesPlacements,

@@ -48,7 +48,7 @@ type BoardReader interface {
 	Duties() duty.Set
 	// AwaitCurrent waits until the node has the duties, and the newest settings that it has heard of, or returns false.
 	AwaitCurrent(ctx context.Context, needed duty.Set) bool
-	// Saturated reports whether the node has too little processor time for many new websockets at once.
+	// Saturated reports whether a crowd and its placements fill the processors of a node of a cluster.
 	Saturated() bool
 	// SetAccessCheck sets the function that closes the websockets of those who may no longer see the board.
 	SetAccessCheck(check func())

@@ -27,6 +27,7 @@ type operations interface {
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
 	saturated     atomic.Bool
+	sheds         atomic.Bool
 	lacksSettings atomic.Bool
 	lostDuties    atomic.Uint32 // a duty.Set
 
@@ -119,6 +120,10 @@ func (f *fakeSystem) Receive(id wire.SessionID, m wire.ClientMessage) {
 		panic("a message of a session that is not connected")
 	}
 	f.received = append(f.received, m)
+}
+
+func (f *fakeSystem) Shed(_ wire.SessionID, m *wire.Place) (board.PlaceOutcome, bool) {
+	return board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Nonce: m.Nonce}, f.sheds.Load()
 }
 
 func (f *fakeSystem) ReceivePlace(id wire.SessionID, m *wire.Place, sender player.Sender) {

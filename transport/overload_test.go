@@ -172,3 +172,18 @@ func TestClassesOfRequests(t *testing.T) {
 		}
 	}
 }
+
+func TestSessionSendsTheRefusalOfAnExcessPlacement(t *testing.T) {
+	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
+		ws := h.dial(h.bearer("dan"))
+		next(t, ws)
+		h.fake.sheds.Store(true)
+		send(t, ws, &wire.Place{Nonce: 5})
+		if m, ok := next(t, ws).(*wire.Placed); !ok || m.Code != board.CodeBusy || m.Nonce != 5 {
+			t.Errorf("got %+v, want busy", m)
+		}
+		h.fake.sheds.Store(false)
+		send(t, ws, &wire.Place{Nonce: 6})
+		h.awaitMessages(1)
+	})
+}

@@ -52,7 +52,17 @@ func TestIdleTimeout(t *testing.T) {
 
 // In a crowd, a write costs the same at any size, so a ping of its own would cost as much as a round of frames.
 func TestPingSharesTheWriteOfAMessage(t *testing.T) {
+	checkPings(t, false, []time.Duration{24, 48, 72, 102})
+}
+
+func TestSaturatedNodePingsLessOften(t *testing.T) {
+	checkPings(t, true, []time.Duration{40, 80, 120, 150})
+}
+
+// checkPings sends a message every 8 s, and checks at which seconds the pings come.
+func checkPings(t *testing.T, saturated bool, want []time.Duration) {
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
+		b.fake.saturated.Store(saturated)
 		r := b.dial(t)
 		r.readFrame() // hello
 		synctest.Wait()
@@ -76,10 +86,10 @@ func TestPingSharesTheWriteOfAMessage(t *testing.T) {
 			}
 		}
 		// The peer answers the first two pings. Messages to it must not keep its session open after that.
-		if want := []time.Duration{24, 48, 72, 102}; !slices.Equal(pingedAt, want) {
+		if !slices.Equal(pingedAt, want) {
 			t.Errorf("pings at seconds %d, want %d", pingedAt, want)
 		}
-		if at := time.Since(began); at != (48+75)*time.Second {
+		if at := time.Since(began); at != (want[1]+75)*time.Second {
 			t.Errorf("closed after %v, want 75 s after the last pong", at)
 		}
 		r.Close()

@@ -48,8 +48,8 @@ func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {
 }
 
 // repairSections returns a section for each chunk whose sequence differs from the client's. The section is a run if the
-// client is behind and the feed still has the missed placements. Otherwise it is an image. The next call reuses the
-// slice.
+// client is behind and the feed still has the missed placements. Otherwise it is an image. The result is valid until
+// the next call or frame.
 func (f *Feed) repairSections(chunks []wire.ChunkAt) []wire.Section {
 	chunks = slices.Clone(chunks)
 	slices.SortFunc(chunks, func(a, b wire.ChunkAt) int { return cmp.Compare(a.Chunk, b.Chunk) })
@@ -62,7 +62,7 @@ func (f *Feed) repairSections(chunks []wire.ChunkAt) []wire.Section {
 		}
 		missed := c.sequence - at.Sequence
 		if at.Sequence < c.sequence && missed <= uint64(len(c.recent)) {
-			tiles := slices.Clone(c.recent[len(c.recent)-int(missed):])
+			tiles := c.recent[len(c.recent)-int(missed):]
 			sections = append(sections, wire.Section{
 				Chunk: c.id, Kind: wire.SectionRun, Width: widthOf(tiles), Sequence: at.Sequence, Tiles: tiles,
 			})

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -105,6 +106,7 @@ func (f *Feed) secondFrame() *wire.Frame {
 			images++
 		}
 		if !isImage || images <= secondImagesMax {
+			section.Tiles = slices.Clone(section.Tiles) // the second outlives the next frame
 			sections = append(sections, section)
 		}
 	}

@@ -60,9 +60,10 @@ type Subscriber struct {
 	lastRetried  int        // the index in unsettled at which the last tick stopped
 	viewers      int        // how many sessions have subscribed
 
-	repairs repairQueue
-	backlog []update               // frames and settings that are not written to all sessions yet
-	joined  map[span]wire.Prepared // caches concatenated frames of the backlog; see join
+	admission admissionQueue
+	repairs   repairQueue
+	backlog   []update               // frames and settings that are not written to all sessions yet
+	joined    map[span]wire.Prepared // caches concatenated frames of the backlog; see join
 
 	online             int    // people connected to all nodes, for heartbeats
 	heartbeatAtMs      int64  // when the sessions got their last heartbeat
@@ -129,6 +130,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.registerAgain(wallMs, m.Shard)
 	case SubscriberTick:
 		s.online = m.Online
+		s.admission.everyMs = m.SubscribeEveryMs
 		s.onTick(wallMs)
 	}
 	return s.out
@@ -169,6 +171,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 		id:              m.Session,
 		conn:            m.Conn,
 		user:            m.Person.User,
+		shard:           uint8(m.Person.User.Shard()),
 		newcomer:        newcomerOf(wallMs, m.Person),
 		orderIndex:      len(s.order),
 		backlogPosition: len(s.backlog), // wire.Hello and the base already include the backlog
@@ -237,6 +240,7 @@ func (s *Subscriber) sessionClosed(id wire.SessionID) {
 		return
 	}
 	delete(s.sessions, id)
+	sess.waitingSubscribe = nil
 	if sess.state != sessionIdle {
 		s.viewers--
 	}
@@ -255,7 +259,7 @@ func (s *Subscriber) sessionClosed(id wire.SessionID) {
 func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wire.ClientMessage) {
 	switch m := message.(type) {
 	case *wire.Subscribe:
-		s.subscribe(wallMs, sess, m)
+		s.subscribeOrWait(wallMs, sess, m)
 	case *wire.Repair:
 		s.counters.Repairs++
 		chunks := slices.DeleteFunc(slices.Clone(m.Chunks), func(c wire.ChunkAt) bool { return !sess.follows(c.Chunk) })
@@ -389,8 +393,10 @@ func (s *Subscriber) eachSession(visit func(*session)) {
 	if n == 0 {
 		return
 	}
-	const callsPerLap = 7 // the start moves through all sessions in about this many calls
-	s.firstSession = (s.firstSession + n/callsPerLap + 1) % n
+	const callsPerLap = 7         // the start moves through all sessions in about this many calls
+	if s.admission.everyMs == 0 { // on a saturated node, going from first to last would mean seconds more of silence
+		s.firstSession = (s.firstSession + n/callsPerLap + 1) % n
+	}
 	for i := range n {
 		visit(s.order[(s.firstSession+i)%n])
 	}

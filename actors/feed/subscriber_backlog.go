@@ -120,6 +120,9 @@ func (s *Subscriber) endOfFrames(from int) int {
 
 // writeFrames sends frames in one write. If the socket is full, it notes which chunks the session misses.
 func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
+	if sess.waitingSubscribe != nil && frames.heartbeat {
+		s.writeUnlessLagging(sess, s.heartbeat(wallMs, sess)) // so that the client keeps waiting
+	}
 	if sess.state != sessionLive || frames.isEmpty() {
 		return
 	}

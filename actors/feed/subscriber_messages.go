@@ -101,8 +101,11 @@ type RegisterAgain struct{ Shard int }
 // WritePermitGranted lets the subscriber write its backlog. From: the feed.
 type WritePermitGranted struct{}
 
-// SubscriberTick reports that time has passed, and how many people are online on all nodes. From: the node's timer.
-type SubscriberTick struct{ Online int }
+// SubscriberTick reports that time has passed. From: the node's timer.
+type SubscriberTick struct {
+	Online           int   // people on all nodes
+	SubscribeEveryMs int64 // the time between two first subscriptions that the subscriber answers; 0 for no limit
+}
 
 func (SessionOpened) subscriberMessage()      {}
 func (SessionClosed) subscriberMessage()      {}

@@ -66,7 +66,7 @@ func (s *Subscriber) mayRegisterNow(sess *session) bool {
 // registerAgain handles a shard that has lost its registrations.
 func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 	for _, sess := range s.order {
-		if sess.user != "" && sess.user.Shard() == shard {
+		if sess.user != "" && int(sess.shard) == shard {
 			s.requestRegistration(wallMs, sess)
 		}
 	}

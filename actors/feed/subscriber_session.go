@@ -21,6 +21,7 @@ type session struct {
 	orderIndex      int            // index in Subscriber.order
 	chunks          wire.ChunkRect // the subscribed chunks, unless whole is set
 	state           sessionState
+	shard           uint8                    // of the user
 	whole           bool                     // the session subscribes to the whole board
 	lagging         bool                     // the session cannot take the next frame; see catchUp
 	inUnsettled     bool                     // the session is in Subscriber.unsettled
@@ -33,8 +34,9 @@ type session struct {
 	replies         []wire.Prepared          // replies that wait for the socket, oldest first
 	backlogPosition int                      // index of the session's next update in Subscriber.backlog
 
-	registration registration
-	newcomer     *newcomer // nil unless the newcomers' wait may affect the session's user
+	waitingSubscribe *wire.Subscribe // the first subscription while it is in the admissionQueue, or nil
+	registration     registration
+	newcomer         *newcomer // nil unless the newcomers' wait may affect the session's user
 }
 
 type sessionState uint8

@@ -17,8 +17,8 @@ const (
 	// HeartbeatMs is the time between heartbeats of a session.
 	HeartbeatMs = 10_000
 	// If the last heartbeat is heartbeatMsMax old, a subscriber sends the next heartbeat without a write permit. Pages
-	// reconnect after 25 s of silence.
-	heartbeatMsMax = 2 * HeartbeatMs
+	// reconnect after 25 s of silence, and on full processors the writes may take the remaining time.
+	heartbeatMsMax = roundMsMax + 1000
 )
 
 // retriesPerTickMax is how many sessions one tick retries. If more are waiting, they take turns. Each retry of a full
@@ -45,6 +45,7 @@ func (s *Subscriber) onTick(wallMs int64) {
 	}
 	s.pruneUnsettled()
 	s.registerDue(wallMs)
+	s.admitDue(wallMs)
 	s.requestQueuedRepairs(wallMs)
 	s.retrySome(wallMs)
 	s.sendHeartbeatIfDue(wallMs)

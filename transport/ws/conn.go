@@ -30,11 +30,12 @@ type sender interface {
 // conn_linux.go writes to the raw descriptor. That is safe because only shut closes the socket, after it has set
 // connShut under mu. So no send can start, or still be running, when the descriptor is released.
 type conn struct {
-	nc      net.Conn
-	out     sender
-	metrics *metrics
-	cfg     *Config
-	pinged  *pingedMessage
+	nc        net.Conn
+	out       sender
+	metrics   *metrics
+	cfg       *Config
+	pinged    *pingedMessage
+	saturated func() bool // Deps.Saturated; nil if pings must never come later
 
 	earlyPingAtMs atomic.Int64 // Unix time from which the next message carries a ping; 0 once a ping awaits its answer
 

@@ -13,6 +13,10 @@ import (
 // That saves a write and the reader's timeout.
 func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	now, atMs := time.Now(), c.earlyPingAtMs.Load()
+	saturated := c.saturated != nil && c.saturated()
+	if atMs != 0 && saturated && now.UnixMilli() < atMs+c.cfg.PingAfter.Milliseconds()/2 {
+		return c.sendInsteadOfPingLocked(now, m)
+	}
 	if atMs == 0 || now.UnixMilli() < atMs {
 		return c.sendLocked(m)
 	}
@@ -21,6 +25,16 @@ func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 		c.earlyPingAtMs.CompareAndSwap(atMs, 0) // a quick pong may have set the time of the next ping already
 		c.metrics.pings.Inc()
 		c.nc.SetReadDeadline(now.Add(min(c.cfg.PingAfter, c.cfg.DeadAfter-c.cfg.PingAfter)))
+	}
+	return status
+}
+
+// sendInsteadOfPingLocked sends a message, and postpones the ping. A saturated node writes so rarely that most pings
+// would need a timeout and a write of their own. The ping still comes within twice PingAfter.
+func (c *conn) sendInsteadOfPingLocked(now time.Time, m []byte) wire.WriteStatus {
+	status := c.sendLocked(m)
+	if status == wire.WriteDone {
+		c.nc.SetReadDeadline(now.Add(c.cfg.PingAfter * 3 / 4))
 	}
 	return status
 }

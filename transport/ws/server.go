@@ -42,6 +42,8 @@ type Sessions interface {
 	Connect(conn wire.Conn, person player.Session) wire.SessionID
 	// Receive hands over one decoded message that is within the session's rate.
 	Receive(id wire.SessionID, m wire.ClientMessage)
+	// Shed returns the refusal of a placement that exceeds the node's capacity. ok is false if the node has room.
+	Shed(id wire.SessionID, m *wire.Place) (refusal board.PlaceOutcome, ok bool)
 	// ReceivePlace is Receive for a placement.
 	ReceivePlace(id wire.SessionID, m *wire.Place, sender player.Sender)
 	// Disconnect says that the session is over. It is called exactly once for every Connect.
@@ -56,6 +58,7 @@ type Deps struct {
 	Metrics  *counters.Set
 
 	Loaded            func() bool // whether the board is loaded; sessions are refused until then
+	Saturated         func() bool // whether a crowd fills the processors, so that pings should be rarer
 	Draining          func() bool // whether the node is stopping, and refuses new sessions
 	RefusesPlacements func() bool // whether it also refuses placements
 }

@@ -219,16 +219,29 @@ func (s *session) handle(b []byte) {
 	case isPlace && s.user.ID == "":
 		s.metrics.bad[badSpectator].Inc()
 		s.refuse(place, board.CodeSignIn, 0)
-	case isPlace && s.user.SignedOut(now):
-		s.metrics.bad[badSignedOut].Inc()
-		s.refuse(place, board.CodeSignIn, 0)
 	case isPlace:
-		s.metrics.message(m)
-		s.server.deps.Sessions.ReceivePlace(s.id, place, s.user.Player.BeginPlacement())
+		s.place(now, place)
 	default:
 		s.metrics.message(m)
 		s.server.deps.Sessions.Receive(s.id, m)
 	}
+}
+
+// place passes a user's placement on, unless the node is overloaded or the sign-in has ended.
+func (s *session) place(now time.Time, m *wire.Place) {
+	// The reader sends this refusal itself. In the subscriber's mailbox, a flood of them would delay all other answers.
+	if refusal, ok := s.server.deps.Sessions.Shed(s.id, m); ok {
+		s.metrics.message(m)
+		s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
+		return
+	}
+	if s.user.SignedOut(now) {
+		s.metrics.bad[badSignedOut].Inc()
+		s.refuse(m, board.CodeSignIn, 0)
+		return
+	}
+	s.metrics.message(m)
+	s.server.deps.Sessions.ReceivePlace(s.id, m, s.user.Player.BeginPlacement())
 }
 
 // refuse refuses one Place message without asking the user's shard.

@@ -90,6 +90,7 @@ func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	h.session.cfg = h.session.server.legacyCfg
+	h.session.saturated = nil
 	return &joiningConn{Conn: nc, session: h.session, join: h.join}, brw, nil
 }
 

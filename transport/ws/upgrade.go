@@ -144,12 +144,13 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	}
 	s := h.session.server
 	h.session.conn = conn{
-		nc:      nc,
-		in:      unwrap(nc),
-		out:     newSender(nc, &s.cfg),
-		metrics: s.metrics,
-		cfg:     &s.cfg,
-		pinged:  &s.pinged,
+		nc:        nc,
+		in:        unwrap(nc),
+		out:       newSender(nc, &s.cfg),
+		metrics:   s.metrics,
+		cfg:       &s.cfg,
+		pinged:    &s.pinged,
+		saturated: s.deps.Saturated,
 	}
 	half := (*readHalf)(&h.session.conn)
 	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake

@@ -60,7 +60,7 @@ type State struct {
 
 	rules atomic.Pointer[partition.Rules]
 
-	Saturated   atomic.Bool            // see query.Reader.Saturated
+	Saturated   atomic.Bool            // the node shares its store, and a crowd and its placements fill the processors
 	CheckAccess atomic.Pointer[func()] // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
 }
 

@@ -60,11 +60,8 @@ func (r *Router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 // which may turn a refusal into "unknown" (see remotePlacements.recordAnswer).
 func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessage) {
 	if m, ok := message.(feed.Answered); ok && to&banBit == 0 {
-		if r.node.Network != nil {
-			m.Outcome = r.remote.recordAnswer(to, m.Outcome)
-			message = m
-		}
-		r.node.Answers.Count(r.node.MonoMs(), to, &m.Outcome)
+		m.Outcome = r.recordAnswer(to, m.Outcome)
+		message = m
 	}
 	if to&waiterBit == 0 {
 		r.ToSubscriber(r.SubscriberOf(to), message)
@@ -159,4 +156,13 @@ func (r *Router) AwaitStatus(ctx context.Context, userID board.UserID) (board.Us
 		to = r.addWaiter(waiter{status: reply})
 		r.ToUser(userID, user.RegisterSession{User: userID, Session: to})
 	})
+}
+
+// recordAnswer records the answer to a placement of a local session, and returns the outcome that the client gets.
+func (r *Router) recordAnswer(to wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
+	if r.node.Network != nil {
+		outcome = r.remote.recordAnswer(to, outcome)
+	}
+	r.node.Answers.Count(r.node.MonoMs(), to, &outcome)
+	return outcome
 }

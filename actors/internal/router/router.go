@@ -73,8 +73,8 @@ func New(n *node.State) *Router {
 // Place sends a placement to the node that owns the user's shard. If that node cannot be reached, or too many
 // placements wait already, Place itself answers with a refusal.
 func (r *Router) Place(m user.PlaceTile) {
-	if r.node.Self.Shared && !r.node.Answers.HasRoom(r.node.MonoMs(), m.ReplyTo.Session, m.Request.Nonce) {
-		r.shed(m)
+	if refusal, ok := r.refuseExcess(m.ReplyTo.Session, m.Request); ok {
+		r.toSession(m.ReplyTo, feed.Answered{Session: m.ReplyTo.Session, Outcome: refusal, ColourLookedUp: true})
 		return
 	}
 	r.node.Answers.Expect(r.node.MonoMs(), m.ReplyTo.Session, m.Request.Nonce)
@@ -106,11 +106,24 @@ func (r *Router) Place(m user.PlaceTile) {
 	r.Answer(m.ReplyTo, Refusal(m.Request, code, user.BusyRetryMs))
 }
 
-// shed refuses a placement as busy. The answer lacks the tile's colour, which would have to wait for the feed.
-func (r *Router) shed(m user.PlaceTile) {
-	outcome := Refusal(m.Request, board.CodeBusy, user.BusyRetryMs)
-	r.node.Metrics.CountAnswer(&outcome)
-	r.toSession(m.ReplyTo, feed.Answered{Session: m.ReplyTo.Session, Outcome: outcome, ColourLookedUp: true})
+// Shed is for a caller who answers an excess placement itself, and so does not call Place. See refuseExcess.
+func (r *Router) Shed(id wire.SessionID, request board.PlaceRequest) (refusal board.PlaceOutcome, ok bool) {
+	refusal, ok = r.refuseExcess(id, request)
+	if ok {
+		refusal = r.recordAnswer(id, refusal)
+	}
+	return refusal, ok
+}
+
+// refuseExcess counts and returns the refusal "busy" if too many placements wait already. ok is false if there is
+// room. The refusal lacks the tile's colour, which would have to wait for the feed.
+func (r *Router) refuseExcess(id wire.SessionID, request board.PlaceRequest) (refusal board.PlaceOutcome, ok bool) {
+	if !r.node.Self.Shared || r.node.Answers.HasRoom(r.node.MonoMs(), id, request.Nonce) {
+		return refusal, false
+	}
+	refusal = Refusal(request, board.CodeBusy, user.BusyRetryMs)
+	r.node.Metrics.CountAnswer(&refusal)
+	return refusal, true
 }
 
 // ToUser delivers a message to a user's actor, through the user's shard.
