@@ -1,13 +1,10 @@
 package actors
 
 import (
-	"time"
-
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 )
@@ -27,9 +24,10 @@ type writePermitReturned struct{ subscriber int }
 // feedActor is the shell around Feed and Fanout.
 type feedActor struct {
 	*shells
+	*feedMemory
 	core      *feed.Feed
-	fanout    *feed.Fanout    // outlives a panic of the actor, so that no write permit is lost
-	newBlocks []board.BlockID // blocks whose images have arrived; they count as loaded after the next frame
+	reloading bool                   // the actor has restarted, and has made no frame since; see feed_loading.go
+	newBlocks map[board.BlockID]bool // blocks whose images have arrived; they count as loaded after the next frame
 	rates     blockRates
 	gate      frameGate
 }
@@ -42,19 +40,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.node.Rules())
-		startedBefore := a.node.FeedStarted.Swap(true)
-		if startedBefore {
-			a.core.MarkRestarted()
-		}
-		// Observers, such as package transport/place2017, need each placement with its user. Watch makes the core
-		// report the placements to the observers.
-		if a.node.Observers.Any() {
-			a.core.Watch()
-		}
-		a.core.RestartSeconds(wallMs) // the live feed collects changes from now on
-		a.publishLiveFeed(wallMs)
-		a.node.Env.Go(a.loadAllBlocks)
+		a.start(wallMs)
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("feed").Inc()
 	case router.WatchFeed: // an observer has been added, so the core must report placements
@@ -62,7 +48,7 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	case feedPoll:
 		a.poll(wallMs, m.afterMs)
 	case accessChecked:
-		a.gate.checking = false
+		m.gate.checking = false
 	case writePermitWanted:
 		a.fanout.Ask(a.node.MonoMs(), m.subscriber)
 		a.grantPermits()
@@ -77,8 +63,12 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		m.Reply(router.BlockRates{Counts: a.core.Counts(), PerSecond: a.rates.perSecond(a.monoSeconds())})
 	case feed.BlockImages:
 		a.execute(a.core.Receive(wallMs, m))
-		a.newBlocks = append(a.newBlocks, m.Block)
+		a.newBlocks[m.Block] = true
 	case feed.Message:
+		if a.reloading {
+			a.receiveWhileReloading(wallMs, m)
+			return
+		}
 		a.execute(a.core.Receive(wallMs, m))
 	}
 }
@@ -104,6 +94,9 @@ func (a *feedActor) poll(wallMs, afterMs int64) {
 
 // makeFrame lets the core make its next frame, sends the frame, and marks the blocks in it as loaded.
 func (a *feedActor) makeFrame(wallMs int64) {
+	if a.reloading && a.lacksBlocks() {
+		return
+	}
 	effects := a.core.Receive(wallMs, feed.Tick{})
 	// Reader.BoardBody uses these two numbers to notice that its cached board is outdated. Store them before sending
 	// the frame, so that a client with the frame cannot fetch an older board. The settings version is needed because
@@ -111,10 +104,14 @@ func (a *feedActor) makeFrame(wallMs int64) {
 	a.node.FeedSettingsVersion.Store(a.core.SettingsVersion())
 	a.node.FrameNumber.Store(a.core.FrameNumber())
 	a.execute(effects)
-	for _, block := range a.newBlocks {
+	for block := range a.newBlocks {
 		a.node.Loading.Done(block)
 	}
-	a.newBlocks = a.newBlocks[:0]
+	clear(a.newBlocks)
+	if a.reloading {
+		a.reloading = false
+		a.execute(a.core.Receive(wallMs, feed.SettingsChanged{Rules: a.node.Rules()}))
+	}
 }
 
 // publishLiveFeed publishes the changes of each second that has ended. This live feed serves clients that poll over
@@ -141,8 +138,11 @@ func (a *feedActor) execute(effects []feed.Effect) {
 			if _, ok := e.Message.(feed.FramePublished); ok {
 				a.node.Metrics.Frames.Inc()
 			}
-			if _, ok := e.Message.(feed.SettingsPublished); ok && !a.node.Saturated.Load() {
-				a.fanout.Hurry() // so that all viewers learn of the new settings at nearly the same time
+			if m, ok := e.Message.(feed.SettingsPublished); ok {
+				a.published = m.Rules
+				if !a.node.Saturated.Load() {
+					a.fanout.Hurry() // so that all viewers learn of the new settings at nearly the same time
+				}
 			}
 			a.router.ToSubscribers(e.Message)
 		case feed.ToSubscriber:
@@ -151,22 +151,6 @@ func (a *feedActor) execute(effects []feed.Effect) {
 			a.router.ToBlock(e.Block, region.GetImages{Block: e.Block})
 		case feed.TellObservers:
 			a.node.Observers.Tell(e)
-		}
-	}
-}
-
-// loadAllBlocks asks the regions to send every block with placements to the new feed. It runs in the background, and
-// retries until the store lists the blocks or the node stops.
-func (a *feedActor) loadAllBlocks() {
-	for {
-		if blocks, ok := a.store.ListBlocks(); ok {
-			for _, b := range blocks {
-				a.router.ToBlock(b, region.EnsureLoaded{Block: b})
-			}
-			return
-		}
-		if !a.node.Env.Sleep(partition.LoadRetryMs * time.Millisecond) {
-			return
 		}
 	}
 }

@@ -18,7 +18,9 @@ const (
 )
 
 // accessChecked says that node.State.CheckAccess has returned. From: the feed's background call.
-type accessChecked struct{}
+type accessChecked struct {
+	gate *frameGate // the gate that began the check; after a panic, the feed has a new gate
+}
 
 // frameGate remembers whether the open sessions have been checked.
 type frameGate struct {
@@ -56,6 +58,6 @@ func (a *feedActor) startAccessCheck() {
 	a.gate.checking = true
 	a.node.Env.Go(func() {
 		(*check)()
-		a.node.Env.Send(a.router.Local.Feed, accessChecked{})
+		a.node.Env.Send(a.router.Local.Feed, accessChecked{&a.gate})
 	})
 }

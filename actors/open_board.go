@@ -41,7 +41,7 @@ func loadBoard(ctx context.Context, n *node.State, initial board.Settings) error
 	if err != nil {
 		return fmt.Errorf("actors: list blocks: %w", err)
 	}
-	n.Loading.Set(blocks)
+	n.Loading.Set(0, blocks)
 	n.FeedSettingsVersion.Store(rules.Version())
 	n.SetRules(rules)
 	return nil

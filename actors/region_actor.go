@@ -16,23 +16,27 @@ type regionTick struct{}
 // regionActor is the shell around the blocks of one region.
 type regionActor struct {
 	*shells
+	*regionMemory
 	id     board.RegionID
 	blocks []*region.Block // in the order of first use, so that a simulated run repeats exactly
 	byID   map[board.BlockID]*region.Block
 
-	// retired says that another region actor runs these blocks now. This actor only finishes its commits, then stops.
-	// A restart after a panic clears this flag.
-	retired         bool
 	snapshotReplies []func() // the Reply functions of SnapshotBlocks, until replyIfFlushed calls them
 	lastWorkMs      int64    // when the region last got new work
 
 	// A slot is the permission to make one commit. The node has few slots, so none may be lost in a panic or a stop.
-	holdsSlot      bool // a block has a slot, and has not used or dropped it yet
-	slotsRequested *int // slots that have not arrived yet; a pointer, so that the count survives a restart
+	holdsSlot bool // a block has a slot, and has not used or dropped it yet
 }
 
-func newRegionActor(id board.RegionID, s *shells, slotsRequested *int) *regionActor {
-	return &regionActor{id: id, shells: s, byID: map[board.BlockID]*region.Block{}, slotsRequested: slotsRequested}
+// regionMemory is the part of a region actor that outlives a panic.
+type regionMemory struct {
+	// retired says that another region actor runs these blocks now. This actor only finishes its commits, then stops.
+	retired        bool
+	slotsRequested int // slots that have not arrived yet
+}
+
+func newRegionActor(id board.RegionID, s *shells, memory *regionMemory) *regionActor {
+	return &regionActor{id: id, shells: s, regionMemory: memory, byID: map[board.BlockID]*region.Block{}}
 }
 
 // Receive implements actor.Actor.
@@ -42,11 +46,18 @@ func (a *regionActor) Receive(ctx actor.Context) {
 		a.active.regions.record()
 	}
 	switch m := ctx.Message().(type) {
+	case *actor.Started:
+		if a.retired {
+			a.retire(ctx)
+		}
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("region").Inc()
 		a.node.Blocks.Add(-int64(len(a.blocks)))
 		if a.holdsSlot {
 			a.store.ReleaseSlot()
+		}
+		for _, b := range a.blocks { // the feeds may lack the block's last commit
+			a.router.ToBlock(b.ID(), region.EnsureLoaded{Block: b.ID()})
 		}
 	case *actor.Stopped:
 		a.node.Blocks.Add(-int64(len(a.blocks)))
@@ -90,7 +101,7 @@ func (a *regionActor) passToBlock(ctx actor.Context, wallMs int64, m region.Mess
 	}
 	if _, ok := m.(region.SlotGranted); ok {
 		a.holdsSlot = true
-		*a.slotsRequested--
+		a.slotsRequested--
 	}
 	b := a.ensureBlock(id)
 	generationBefore, droppedBefore := b.Generation(), b.Dropped()
@@ -173,7 +184,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 		case region.CheckHead:
 			a.store.CheckHead(self, e.Block, e.Generation)
 		case region.TakeSlot:
-			*a.slotsRequested++
+			a.slotsRequested++
 			a.store.TakeSlot(store.Block(e.Block), func() { env.Send(self, region.SlotGranted(e)) })
 		case region.DropSlot:
 			a.holdsSlot = false
@@ -202,7 +213,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 // outcome of a commit is still to come. passToBlock calls retire again after each answer.
 func (a *regionActor) retire(ctx actor.Context) {
 	a.retired = true
-	busy := *a.slotsRequested > 0 // requested slots still arrive, and a stopped region could not release them
+	busy := a.slotsRequested > 0 // requested slots still arrive, and a stopped region could not release them
 	for _, b := range a.blocks {
 		deliveries, inFlight := b.Retire()
 		busy = busy || inFlight

@@ -33,6 +33,7 @@ func (a *settingsActor) Receive(ctx actor.Context) {
 		ctx.Send(ctx.Self(), settings.Tick{}) // runs changes that became due while no node ran
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("settings").Inc()
+		ctx.Send(ctx.Self(), settings.Reload{}) // the mailbox outlives the restart
 	case settings.Tick:
 		if clockTrusted && a.health.MayPlan() && a.node.Role != node.RoleEdge { // edges never run planned changes
 			a.execute(ctx, a.core.Receive(wallMs, m))

@@ -58,6 +58,9 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("shard").Inc()
+		if a.router.OwnsShard(a.index) {
+			a.node.Shards.Set(envelope.ShardStatus{Shard: a.index}) // version 0 means "loading"
+		}
 		a.router.ToSubscribers(feed.RegisterAgain{Shard: a.index}) // the restart loses the registered sessions
 		a.node.Users.Add(-int64(len(a.users)))                     // children end with their parent
 		if a.holdsSlot {

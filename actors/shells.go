@@ -22,6 +22,7 @@ type shells struct {
 	store  *storeio.Calls
 	peers  *membership.Peers
 	health *membership.Health
+	member *membership.Member
 
 	crash            func(point string)          // Config.CrashPoint, never nil
 	paceAboveViewers int                         // Config.PaceAboveViewers
@@ -42,8 +43,10 @@ func (s *shells) spawnPermanent(processors int) {
 		actor.WithMailbox(actor.UnboundedLockfree()), actor.WithDispatcher(node.Inline{}))
 	local.SpawnRegion = s.spawnRegion
 	local.Settings = env.Spawn("settings", func() actor.Actor { return &settingsActor{shells: s} })
-	fanout := feed.NewFanout(subscribers, processors)
-	local.Feed = env.Spawn("feed", func() actor.Actor { return &feedActor{shells: s, fanout: fanout} })
+	memory := &feedMemory{fanout: feed.NewFanout(subscribers, processors)}
+	local.Feed = env.Spawn("feed", func() actor.Actor {
+		return &feedActor{shells: s, feedMemory: memory, newBlocks: map[board.BlockID]bool{}}
+	})
 	for i := range subscribers {
 		conns := map[wire.SessionID]wire.Conn{}
 		producer := func() actor.Actor { return &subscriberActor{shells: s, index: i, conns: conns} }
@@ -59,7 +62,7 @@ func (s *shells) newUserActor() actor.Actor { return &userActor{shells: s} }
 // spawnRegion starts a region under a new name, because a region with the same ID may still be waiting for its last
 // commit.
 func (s *shells) spawnRegion(id board.RegionID) *actor.PID {
-	slotsRequested := new(int) // outside the actor, so that the count survives a restart
+	memory := &regionMemory{}
 	name := fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1))
-	return s.node.Env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, slotsRequested) })
+	return s.node.Env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, memory) })
 }

@@ -387,9 +387,6 @@ func (k *checker) conflict(instance coreInstance, attempt uint64, r store.Result
 
 // diverged reports a mirror whose hashes differ from a heartbeat.
 func (k *checker) diverged(m *simMirror) {
-	if m.s.n.feedCrashed {
-		return // a fresh feed has not seen every block again
-	}
 	what := ""
 	m.each(func(id board.ChunkID, c *simChunk) {
 		if image := m.s.n.chunk(id); image.Sequence != c.held || image.Tiles != nil && *image.Tiles != c.tiles {

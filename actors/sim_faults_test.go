@@ -67,7 +67,7 @@ func (w *world) faults() {
 		{o.reconnect, func(*simNode) { w.reconnectSome() }},
 		{o.retireRegions, w.retireSome},
 		{o.health, w.changeHealth},
-		{0.05, w.pollSettings},
+		{o.crashFeed, func(n *simNode) { w.crash(n.writer) }},
 	} {
 		if w.faultHappens(f.p) && n.up && !n.isPaused() {
 			f.do(n)
@@ -188,10 +188,7 @@ func (n *simNode) cancelDrain() {
 }
 
 // crashFeed gives a node a fresh feed; its blocks are announced again.
-func (w *world) crashFeed(n *simNode) {
-	n.feedCrashed = true
-	w.crash(n.feed)
-}
+func (w *world) crashFeed(n *simNode) { w.crash(n.feed) }
 
 // crashSubscriber restarts a node's subscriber. That closes its sessions, and their clients reconnect.
 func (w *world) crashSubscriber(n *simNode) {

@@ -35,7 +35,6 @@ type simNode struct {
 	up             bool
 	serving        bool
 	arriving       bool // a packet is being delivered
-	feedCrashed    bool
 	comparedClocks bool // it knew all clocks when it last checked its own
 	cutUntilMs     int64
 	pausedUntilMs  int64
@@ -67,7 +66,7 @@ func (n *simNode) start() {
 	if w.scenario.nodes > 1 {
 		config.Network = n
 	}
-	n.sys = newSystem(context.Background(), config, simEnv{n}, simMetrics)
+	n.sys = newSystem(context.Background(), config, simEnv{n}, simMetrics, node.NewPanics(config.Logger))
 	if err := loadBoard(context.Background(), n.sys.node, config.Board); err != nil {
 		panic(err)
 	}

@@ -75,9 +75,6 @@ func (w *world) submitSettings(n *simNode, base uint64, next board.Settings) {
 	}})
 }
 
-// pollSettings makes a node read settings that other nodes have committed.
-func (w *world) pollSettings(n *simNode) { n.sys.router.ApplySettings(w.check.rules) }
-
 func (w *world) ban() {
 	c := w.clients[w.rand.IntN(len(w.clients))]
 	b := &simBan{user: c.id, writesBefore: w.check.written[c.id]}

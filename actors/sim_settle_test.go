@@ -90,7 +90,6 @@ func (w *world) quietStep() {
 		w.submitSettings(w.nodes[0], newest.Version(), next)
 	}
 	for _, n := range w.nodes {
-		n.sys.router.ApplySettings(newest)
 		for _, s := range n.shards {
 			s.mailbox.put(user.ShardTick{})
 		}

@@ -22,7 +22,7 @@ func TestActorsAlwaysRestart(t *testing.T) {
 		// These messages have a nil Reply function, so the actor panics.
 		for kind, crash := range map[string]func(){
 			"shard": func() { n.router.ToShard(board.UserID("alice").Shard(), router.GetUnfinished{}) },
-			"feed":  func() { n.router.ToFeed(feed.GetBody{}) },
+			"feed":  func() { n.node.Env.Send(n.router.Local.Feed, router.GetRates{}) },
 		} {
 			before := n.counter("placed_actor_restarts_total", kind)
 			const panics = node.RestartsBeforePause + 2

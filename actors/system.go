@@ -62,8 +62,9 @@ func Start(ctx context.Context, config Config) (*System, error) {
 		return nil, fmt.Errorf("actors: %w", err)
 	}
 	running, stop := context.WithCancel(context.Background())
-	process := node.NewProcess(config.Logger, running.Done())
-	s := newSystem(running, config, process, node.NewMetrics(config.Metrics))
+	panics := node.NewPanics(config.Logger)
+	process := node.NewProcess(panics, running.Done())
+	s := newSystem(running, config, process, node.NewMetrics(config.Metrics), panics)
 	s.process, s.stop = process, stop
 	if err := loadBoard(ctx, s.node, config.Board); err != nil {
 		stop()
@@ -79,7 +80,9 @@ func Start(ctx context.Context, config Config) (*System, error) {
 
 // newSystem connects the parts of a node that runs until ctx ends. It starts no actor, and fills in no defaults of
 // config.
-func newSystem(ctx context.Context, config Config, env node.Environment, metrics *node.Metrics) *System {
+func newSystem(
+	ctx context.Context, config Config, env node.Environment, metrics *node.Metrics, panics *node.Panics,
+) *System {
 	n := &node.State{
 		Self:        config.Node,
 		Role:        config.Role,
@@ -92,6 +95,7 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 		Clock:       node.NewGuardedClock(config.Clock),
 		Log:         config.Logger,
 		Metrics:     metrics,
+		Panics:      panics,
 		Ctx:         ctx,
 		Subscribers: make(node.SubscriberCounters, config.SubscriberActors),
 	}
@@ -100,17 +104,19 @@ func newSystem(ctx context.Context, config Config, env node.Environment, metrics
 	peers := membership.NewPeers(n)
 	health := membership.NewHealth(n, r, peers)
 	reader := query.NewReader(n, r, peers, health)
+	member := membership.NewMember(n, r, calls, peers, health)
 	return &System{
 		Sessions: &Sessions{node: n, router: r, reader: reader},
 		Reader:   reader,
 		Operator: ops.NewOperator(n, r, peers, health, reader),
-		Member:   membership.NewMember(n, r, calls, peers, health),
+		Member:   member,
 		shells: &shells{
 			node:             n,
 			router:           r,
 			store:            calls,
 			peers:            peers,
 			health:           health,
+			member:           member,
 			crash:            config.CrashPoint,
 			paceAboveViewers: config.PaceAboveViewers,
 			active:           newActivities(),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -114,7 +115,7 @@ func (s *stage) start(name, owner string) {
 			panic(errStageCrash)
 		}
 	}
-	n.sys = newSystem(s.t.Context(), config, n, simMetrics)
+	n.sys = newSystem(s.t.Context(), config, n, simMetrics, node.NewPanics(config.Logger))
 	if err := loadBoard(s.t.Context(), n.sys.node, config.Board); err != nil {
 		s.t.Fatal(err)
 	}
@@ -220,7 +221,9 @@ type stageNetwork struct{ n *stageNode }
 
 func (s stageNetwork) Owner(string) string  { return s.n.owner }
 func (stageNetwork) Refused() []RefusedNode { return nil }
-func (stageNetwork) Serve(bool)             {}
+
+func (stageNetwork) LockedOut() bool { return false }
+func (stageNetwork) Serve(bool)      {}
 
 func (s stageNetwork) Members() (peers []MemberInfo) {
 	for _, n := range s.n.running() {

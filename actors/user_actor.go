@@ -20,6 +20,7 @@ type userActor struct {
 
 // Receive implements actor.Actor.
 func (a *userActor) Receive(ctx actor.Context) {
+	defer a.node.Panics.Observe("user") // node.Process observes only the actors that it spawns itself
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
 		shard, userID := userOf(ctx.Self().GetId())

@@ -39,6 +39,9 @@ type VersionsRead struct {
 // From: that node, or a shard or block that has seen the version in its partition's head.
 type NewerExists struct{ Version uint64 }
 
+// Reload says that the store may have versions that the node has not read. From: the shell, after a panic.
+type Reload struct{}
+
 // Tick gives the writer the time, so that it commits the steps that are due. From: the node's timer.
 type Tick struct{}
 
@@ -48,6 +51,7 @@ type Tick struct{}
 type SuspendPlans struct{}
 
 func (SuspendPlans) settingsMessage() {}
+func (Reload) settingsMessage()       {}
 func (Tick) settingsMessage()         {}
 func (NewerExists) settingsMessage()  {}
 func (Change) settingsMessage()       {}

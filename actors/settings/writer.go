@@ -3,6 +3,7 @@ package settings
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
@@ -30,6 +31,7 @@ type Writer struct {
 	inDoubt bool
 
 	reading     bool   // ReadVersions has no answer yet
+	mustRead    bool   // the writer reads the newer versions as soon as it is idle
 	checkedBase uint64 // the last unknown Change.Base that caused a read; later changes with that Base cause none
 
 	out     []Effect // the effects of the current call, without the answers
@@ -58,6 +60,8 @@ func (w *Writer) Receive(wallMs int64, message Message) []Effect {
 		w.commitDone(m)
 	case VersionsRead:
 		w.versionsRead(m)
+	case Reload:
+		w.mustRead = true
 	case Tick:
 		w.lastTickMs = wallMs
 	case SuspendPlans:
@@ -90,7 +94,8 @@ func (w *Writer) commitDone(m CommitDone) {
 		w.inDoubt = w.stepInFlight == nil
 		w.stepInFlight = nil
 		w.readNewer()
-	case partition.OutcomeNone: // keep waiting
+	case partition.OutcomeNone: // the commit may be from before a panic
+		w.mustRead = w.mustRead || m.Result.Applied || m.Result.Head.Version > w.rules.Version()
 	}
 }
 
@@ -98,7 +103,10 @@ func (w *Writer) commitDone(m CommitDone) {
 // newer version.
 func (w *Writer) versionsRead(m VersionsRead) {
 	if !w.reading {
-		return // a duplicate answer
+		// The writer has taken the answer to a read from before a panic for its own, so it may lack a version.
+		isNewer := func(r board.SettingsRecord) bool { return r.Version > w.rules.Version() }
+		w.mustRead = w.mustRead || m.Failed || slices.ContainsFunc(m.Records, isNewer)
+		return
 	}
 	if m.Failed {
 		w.readNewer()
@@ -130,6 +138,10 @@ func (w *Writer) resolveDoubt(r board.SettingsRecord) {
 // advance starts the next commit, if the writer is idle. It takes the oldest waiting change, and refuses outdated or
 // invalid changes on the way. If no change is left, it commits a step that is due.
 func (w *Writer) advance(wallMs int64) {
+	if w.mustRead && w.commits.InFlight == nil && !w.reading {
+		w.mustRead = false
+		w.readNewer()
+	}
 	for w.commits.InFlight == nil && !w.reading && len(w.waiting) > 0 {
 		m := w.waiting[0]
 		if m.Base > w.rules.Version() && m.Base != w.checkedBase { // another node may have committed that version

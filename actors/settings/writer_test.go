@@ -216,7 +216,8 @@ func TestSettingsLostConflict(t *testing.T) {
 	if coretest.One[Announce](t, f.apply(effects)).Rules.Version() != 3 { // the one that waited has the right base
 		t.Error("the next change is lost")
 	}
-	if e := f.send(VersionsRead{Records: []board.SettingsRecord{{Settings: board.Settings{Version: 4}}}}); len(e) != 0 || f.writer.rules.Version() != 3 {
+	effects = f.send(VersionsRead{Records: []board.SettingsRecord{{Settings: board.Settings{Version: 4}}}})
+	if coretest.One[ReadVersions](t, effects).From != 4 || f.writer.rules.Version() != 3 {
 		t.Error("an unrequested VersionsRead was accepted")
 	}
 }

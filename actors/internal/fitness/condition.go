@@ -41,7 +41,7 @@ const (
 
 	NoStore     // the store does not answer, or refuses writes
 	Lagging     // most calls to the store are slow, or most timers fire late
-	Interrupted // the node has lost contact with all its peers more than once lately
+	Interrupted // the node has lost contact with all its peers more than once lately, or its actors keep panicking
 
 	// These are stages of a node's life.
 
@@ -59,7 +59,7 @@ const (
 	OtherBoard   // the node has no peers, and a cluster that serves another board tries to join the node
 	Slow         // the store latency or the timer lag has reached slowMs, and other nodes are clearly quicker
 	Unstable     // the node is Interrupted, and other nodes can take over
-	Crashing     // the peers have seen the node crash repeatedly
+	Crashing     // the peers have seen the node crash repeatedly, or the node is Unstable because of panics
 	ClockJumped  // the node's clock has jumped ahead, and is not trusted yet
 	ClockLeads   // the node's clock is ahead of its only peer's clock
 	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if a peer can take over
@@ -93,11 +93,11 @@ var lostDuties = []struct {
 		board.FaultSlow, "is much slower than the other nodes: check its processor, memory and network",
 	},
 	{finding: Starved, duties: duty.ShowTiles | duty.ShowRecords},
+	{Crashing, duty.TakePlayers, board.FaultUnstable, "keeps crashing: read its log"},
 	{
 		Unstable, duty.Own | duty.TakePlayers,
 		board.FaultUnstable, "keeps losing the other nodes: check its network",
 	},
-	{Crashing, duty.TakePlayers, board.FaultUnstable, "keeps crashing: read its log"},
 	{
 		CutOff, duty.All &^ duty.Write,
 		board.FaultCut, "does not reach the other nodes: check its --join, its secret and the network",

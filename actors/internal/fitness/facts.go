@@ -17,6 +17,8 @@ type Facts struct {
 	StoreSkewMs   int64  // how far the store's clock is ahead of this node's, roughly; 0 if unknown
 	WritesFail    bool   // the store's health check reports an error
 
+	Panics int64 // how often an actor has panicked since the start
+
 	ClockTrusted    bool   // false for a while after the wall clock has jumped ahead
 	SettingsVersion uint64 // the newest version that the node has read
 	Private         bool   // the settings of that version make the board private

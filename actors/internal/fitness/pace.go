@@ -23,6 +23,11 @@ const (
 	// FlappingMs is the period within which a second interruption makes a node Interrupted, and a second crash makes it
 	// Crashing.
 	FlappingMs = 30_000
+
+	// A node's actors keep panicking if panicRoundsMax decisions find new panics, each within FlappingMs of the last.
+	panicRoundsMax = 4
+	// panicHoldMs is long, because the panics end when the node gives its work away, and would return with that work.
+	panicHoldMs = 600_000
 )
 
 // pace finds out whether a node is slow, keeps losing its peers, or keeps crashing.
@@ -39,6 +44,10 @@ type pace struct {
 	justInterrupted  hold // active during an interruption, and for newsMs after it
 	interruptedOnce  hold // active after an interruption has begun
 	interruptedTwice hold // active after an interruption has begun while interruptedOnce was active
+
+	panics              int64 // Facts.Panics at the previous decision
+	panicRounds         int   // how many decisions in the current series have found new panics
+	panicked, panicking hold
 }
 
 // judge returns the node's symptoms and faults. sinceDecisionMs is the time since the previous call.
@@ -48,8 +57,9 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	storeLate := p.storeLate.update(f.NowMs, f.StoreLatency.WorstMs >= laggingMs, slowHoldMs)
 	typicalMs := max(f.StoreLatency.TypicalMs, f.TimerLag.TypicalMs)
 	interrupted := p.trackInterruptions(f, timersLate || typicalMs >= laggingMs)
+	panicking := p.trackPanics(f)
 	symptoms := Lagging.If(typicalMs >= laggingMs) | TimersLate.If(timersLate) | StoreLate.If(storeLate) |
-		Interrupted.If(interrupted)
+		Interrupted.If(interrupted || panicking)
 
 	starvingMs := p.starving.update(f.NowMs, f.TimerLag.TypicalMs >= slowMs)
 	halfArePunctual := f.isHalf(f.healthyWithout(TimersLate))
@@ -73,7 +83,8 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
 	// two other members, it assumes that its own network has failed.
 	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore
-	faults := Slow.If(slow) | Starved.If(starved) | Unstable.If(unstable) | Crashing.If(f.KeepsCrashing)
+	faults := Slow.If(slow) | Starved.If(starved) |
+		Unstable.If(unstable || panicking) | Crashing.If(f.KeepsCrashing || panicking)
 	return symptoms | faults.If(halfAreHealthy || unplugged)
 }
 
@@ -90,6 +101,20 @@ func (p *pace) trackInterruptions(f *Facts, isLate bool) (interrupted bool) {
 	isSecond := begins && p.interruptedOnce.isActive(f.NowMs)
 	p.interruptedOnce.update(f.NowMs, begins, FlappingMs)
 	return p.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
+}
+
+// trackPanics reports whether the node's actors keep panicking, or did so within panicHoldMs.
+func (p *pace) trackPanics(f *Facts) bool {
+	if !p.panicked.isActive(f.NowMs) {
+		p.panicRounds = 0
+	}
+	hasNew := f.Panics > p.panics
+	if hasNew {
+		p.panicRounds++
+	}
+	p.panics = f.Panics
+	p.panicked.update(f.NowMs, hasNew, FlappingMs)
+	return p.panicking.update(f.NowMs, hasNew && p.panicRounds >= panicRoundsMax, panicHoldMs)
 }
 
 // healthyWithout counts the other nodes that take players, have no serious symptom, and lack the given findings too.

@@ -93,6 +93,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		Edge:            n.Role == node.RoleEdge,
 		SoleOwner:       n.Role == node.RoleOwnerWithEdges,
 		WritesFail:      h.storeHealth().Err != nil,
+		Panics:          n.Panics.Count(),
 		ClockTrusted:    clockTrusted,
 		TimerLag:        h.timerLagMs.summary(),
 		SettingsVersion: n.Rules().Version(),

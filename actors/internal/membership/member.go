@@ -157,12 +157,13 @@ func (m *Member) Rejoined() { m.router.RegisterSessionsAgain() }
 // stops. It sleeps for StatusEveryMs before each round. From blockTimeoutMs after the first round, it reads other
 // nodes' blocks from the store instead.
 func (m *Member) AwaitBlocks() {
+	restarts := m.node.Loading.Restarts()
 	for waitedMs := int64(0); ; waitedMs += StatusEveryMs {
 		if !m.node.Env.Sleep(StatusEveryMs * time.Millisecond) {
 			return
 		}
-		missing := m.node.Loading.List()
-		if len(missing) == 0 {
+		missing, _ := m.node.Loading.List()
+		if len(missing) == 0 || m.node.Loading.Restarts() != restarts { // a restarted feed makes its own call
 			return
 		}
 		for _, b := range missing {

@@ -28,27 +28,28 @@ type Environment interface {
 
 // Process is the Environment of a real node: protoactor, goroutines and the machine's timers.
 type Process struct {
-	actors      *actor.ActorSystem
-	workers     *workers
-	supervision supervision
-	stopped     <-chan struct{}
+	actors  *actor.ActorSystem
+	workers *workers
+	panics  *Panics
+	stopped <-chan struct{}
 }
 
 // NewProcess returns an Environment whose Sleep ends when stopped is closed.
-func NewProcess(log *slog.Logger, stopped <-chan struct{}) *Process {
+func NewProcess(panics *Panics, stopped <-chan struct{}) *Process {
 	quiet := actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.DiscardHandler) })
 	return &Process{
-		actors:      actor.NewActorSystem(quiet),
-		workers:     newWorkers(),
-		supervision: supervision{log},
-		stopped:     stopped,
+		actors:  actor.NewActorSystem(quiet),
+		workers: newWorkers(),
+		panics:  panics,
+		stopped: stopped,
 	}
 }
 
 // Spawn implements Environment.
 func (p *Process) Spawn(name string, producer actor.Producer) *actor.PID {
-	props := actor.PropsFromProducer(producer,
-		actor.WithGuardian(p.supervision), actor.WithSupervisor(p.supervision), actor.WithDispatcher(p.workers))
+	observed := func() actor.Actor { return &observedActor{producer(), name, p.panics} }
+	props := actor.PropsFromProducer(observed,
+		actor.WithGuardian(supervision{}), actor.WithSupervisor(supervision{}), actor.WithDispatcher(p.workers))
 	pid, err := p.actors.Root.SpawnNamed(props, name)
 	if err != nil {
 		panic(fmt.Sprintf("actors: spawn %s: %v", name, err)) // a name is used twice

@@ -13,14 +13,35 @@ import (
 
 // LoadingBlocks holds the blocks that have placements, but that the feed has not received yet.
 type LoadingBlocks struct {
-	mu     sync.Mutex // guards blocks
-	blocks map[board.BlockID]bool
+	mu       sync.Mutex // guards the fields below
+	blocks   map[board.BlockID]bool
+	restarts int  // of the feed
+	unlisted bool // the feed has restarted, and the store has not listed the blocks since
 }
 
-// Set replaces the blocks.
-func (l *LoadingBlocks) Set(blocks []board.BlockID) {
+// Restart records that the feed has lost all blocks.
+func (l *LoadingBlocks) Restart() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.restarts++
+	l.unlisted = true
+}
+
+// Restarts returns how often Restart has been called.
+func (l *LoadingBlocks) Restarts() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.restarts
+}
+
+// Set replaces the blocks, unless the feed has restarted since Restarts returned the given number.
+func (l *LoadingBlocks) Set(restarts int, blocks []board.BlockID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if restarts != l.restarts {
+		return
+	}
+	l.unlisted = false
 	l.blocks = map[board.BlockID]bool{}
 	for _, b := range blocks {
 		l.blocks[b] = true
@@ -34,18 +55,21 @@ func (l *LoadingBlocks) Done(b board.BlockID) {
 	delete(l.blocks, b)
 }
 
-// Count returns how many blocks are loading.
+// Count returns how many blocks are loading, or 1 between Restart and Set.
 func (l *LoadingBlocks) Count() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.unlisted {
+		return 1
+	}
 	return len(l.blocks)
 }
 
-// List returns the blocks that are loading, in order.
-func (l *LoadingBlocks) List() []board.BlockID {
+// List returns the blocks that are loading, in order. listed is false between Restart and Set.
+func (l *LoadingBlocks) List() (blocks []board.BlockID, listed bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Sorted(maps.Keys(l.blocks))
+	return slices.Sorted(maps.Keys(l.blocks)), !l.unlisted
 }
 
 // ShardStatuses holds the status of each shard, whichever node owns the shard. A status has the shard's settings

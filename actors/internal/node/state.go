@@ -35,6 +35,7 @@ type State struct {
 	Clock   *GuardedClock
 	Log     *slog.Logger
 	Metrics *Metrics
+	Panics  *Panics
 	Ctx     context.Context // ends when the node stops
 
 	// Recent caches the blocks' newest commits, so that the node need not read them from Cassandra. See Cached.
@@ -45,7 +46,6 @@ type State struct {
 	Blocks              atomic.Int64  // blocks of the running regions
 	FrameNumber         atomic.Uint64 // the number of the newest frame
 	FeedSettingsVersion atomic.Uint64 // the settings version that the feed uses; it can change without a frame
-	FeedStarted         atomic.Bool   // lets the feed actor tell a restart from its first start
 	Seconds             Seconds
 	Loading             LoadingBlocks
 	Shards              ShardStatuses

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -19,19 +17,31 @@ const (
 
 // supervision restarts an actor after a panic, with a fresh core that loads from the store. It never stops an actor for
 // good, because messages to a missing shard or region would never get an answer.
-type supervision struct{ log *slog.Logger }
+type supervision struct{}
 
 // HandleFailure implements actor.SupervisorStrategy.
-func (s supervision) HandleFailure(
-	_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, reason, _ any,
+func (supervision) HandleFailure(
+	_ *actor.ActorSystem, supervisor actor.Supervisor, child *actor.PID, stats *actor.RestartStatistics, _, _ any,
 ) {
 	stats.Fail()
 	crashLoop := stats.NumberOfFailures(restartsWithinMs*time.Millisecond) > RestartsBeforePause
-	s.log.Error("actor panicked", "actor", child.GetId(), "reason", fmt.Sprint(reason), "crash_loop", crashLoop)
 	if crashLoop {
 		stats.Reset()
 		time.AfterFunc(restartPauseMs*time.Millisecond, func() { supervisor.RestartChildren(child) })
 		return
 	}
 	supervisor.RestartChildren(child)
+}
+
+// observedActor records the panics of a shell.
+type observedActor struct {
+	shell  actor.Actor
+	name   string
+	panics *Panics
+}
+
+// Receive implements actor.Actor.
+func (a *observedActor) Receive(ctx actor.Context) {
+	defer a.panics.Observe(a.name)
+	a.shell.Receive(ctx)
 }

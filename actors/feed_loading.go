@@ -1,0 +1,80 @@
+package actors
+
+import (
+	"slices"
+	"time"
+
+	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
+)
+
+// A feed begins with an empty board, and gets the blocks from the regions. The node counts as loading until then.
+//
+// After a panic, sessions are open already. So a restarted feed says nothing until it has every block. It then sends
+// the whole board in one frame, and afterwards any newer settings. The viewers keep their picture meanwhile.
+
+// feedMemory is the part of the feed actor that outlives a panic.
+type feedMemory struct {
+	fanout    *feed.Fanout     // so that no write permit is lost
+	published *partition.Rules // the settings that the subscribers have; nil before the first start
+}
+
+// start makes a new core, and begins to load the board.
+func (a *feedActor) start(wallMs int64) {
+	a.reloading = a.published != nil
+	if !a.reloading {
+		a.published = a.node.Rules()
+	}
+	a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.published)
+	// Observers, such as package transport/place2017, need each placement with its user.
+	if a.node.Observers.Any() {
+		a.core.Watch()
+	}
+	a.core.RestartSeconds(wallMs) // the live feed collects changes from now on
+	a.publishLiveFeed(wallMs)
+	if a.reloading {
+		a.core.MarkRestarted()
+		a.node.Loading.Restart()
+	}
+	restarts := a.node.Loading.Restarts()
+	a.node.Env.Go(func() { a.loadAllBlocks(restarts) })
+}
+
+// loadAllBlocks asks the regions to send every block with placements to the feed. It runs in the background, and
+// retries until it succeeds, the feed restarts again, or the node stops.
+func (a *feedActor) loadAllBlocks(restarts int) {
+	blocks, ok := a.store.ListBlocks()
+	for !ok {
+		if !a.node.Env.Sleep(partition.LoadRetryMs*time.Millisecond) || a.node.Loading.Restarts() != restarts {
+			return
+		}
+		blocks, ok = a.store.ListBlocks()
+	}
+	if restarts > 0 { // at the node's start, loadBoard and startTimers take these two steps
+		a.node.Loading.Set(restarts, blocks)
+		defer a.member.AwaitBlocks()
+	}
+	for _, b := range blocks {
+		a.router.ToBlock(b, region.EnsureLoaded{Block: b})
+	}
+}
+
+// lacksBlocks reports whether the feed would still be loading after its next frame.
+func (a *feedActor) lacksBlocks() bool {
+	missing, listed := a.node.Loading.List()
+	return !listed || slices.ContainsFunc(missing, func(b board.BlockID) bool { return !a.newBlocks[b] })
+}
+
+// receiveWhileReloading handles a message without showing the incomplete board to anybody.
+func (a *feedActor) receiveWhileReloading(wallMs int64, message any) {
+	switch m := message.(type) {
+	case feed.BlocksCounted:
+		a.execute(a.core.Receive(wallMs, m))
+	case feed.GetColour:
+		m.Answered.ColourLookedUp = true // the refusal goes out without the tile's colour
+		a.router.ToSubscriber(m.Subscriber, m.Answered)
+	default: // the sender of a request asks again, as it must after any panic
+	}
+}
