@@ -181,6 +181,8 @@ func (m *member) Serve(on bool) {
 
 func (*member) Refused() []RefusedNode { return nil }
 
+func (*member) LockedOut() bool { return false }
+
 // kill stops a node abruptly. The others notice after a while.
 func (m *member) kill() {
 	m.net.locked(func() { m.dead = true })

@@ -55,6 +55,8 @@ type Config struct {
 	// PaceAboveViewers is how many viewers (sessions that subscribe to frames) one subscriber actor writes to without
 	// pacing. More viewers are called a crowd. In a crowd, feed.Fanout makes the subscribers take turns at writing.
 	PaceAboveViewers int
+	// OtherKey says that the node's session key is not the board's. The node then yields to nodes with the right key.
+	OtherKey bool
 	// Board holds the settings of a new board.
 	Board board.Settings
 	// CrashPoint is called at each of crashpoint.All, so that tests can end the process there. It may be nil.

@@ -78,6 +78,8 @@ func (n *simNode) Serve(on bool) {
 // Refused implements Network.
 func (*simNode) Refused() []RefusedNode { return nil }
 
+func (*simNode) LockedOut() bool { return false }
+
 func (n *simNode) identity() cluster.Identity {
 	return cluster.Identity{Board: simBoard, Protocol: envelope.Version, Address: n.node.Address, Incarnation: n.node.Incarnation}
 }

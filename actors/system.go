@@ -88,6 +88,7 @@ func newSystem(
 		Role:        config.Role,
 		Version:     config.Version,
 		Commit:      config.Commit,
+		OtherKey:    config.OtherKey,
 		Store:       config.Store,
 		Roster:      config.Roster,
 		Network:     config.Network,

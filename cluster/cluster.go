@@ -27,6 +27,7 @@ type Cluster struct {
 
 	state          atomic.Uint32 // the State that SetState has set
 	isolated       atomic.Bool   // this node reaches too few members to own anything
+	lockedOut      atomic.Bool   // see LockedOut
 	lag            atomic.Int64  // how late this process's timers fire on average, in nanoseconds
 	view           atomic.Pointer[View]
 	membersChanged chan struct{}              // capacity 1: triggers updateView
@@ -57,8 +58,9 @@ type Cluster struct {
 	probing        map[string]bool          // members that probeMember is checking
 }
 
-// Start opens the listeners and joins the other nodes. This node owns nothing yet (Joining). If no other node answers, Start succeeds and the
-// node keeps trying. It fails if an incompatible node answers.
+// Start opens the listeners and joins the other nodes. This node owns nothing yet (Joining). If no other node answers or
+// admits it, Start succeeds and the node keeps trying, because the other nodes may be the wrong ones. Only a sole owner
+// and its edges fail if they are refused.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("cluster: %w", err)
@@ -83,10 +85,12 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		c.close()
 		return nil, err
 	}
-	if err := c.joinMissing(ctx); isIncompatible(err) || c.isLockedOut(err) {
+	err := c.joinMissing(ctx)
+	if c.soleOwner() != "" && (isIncompatible(err) || c.isLockedOut(err)) {
 		c.close()
 		return nil, err
 	}
+	c.lockedOut.Store(c.isLockedOut(err))
 	c.updateView()
 	c.running.Go(c.updateViewLoop)
 	c.running.Go(c.rejoinLoop)

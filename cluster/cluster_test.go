@@ -198,12 +198,12 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 	} {
 		var err error
 		eventually(t, "an answer to the join", func() bool {
-			var n *testNode
-			n, err = tryStart(t, func(c *Config) {
+			n := startWith(t, func(c *Config) {
 				c.Join, c.RejoinEvery = []string{a.GossipAddress()}, time.Hour
 				change(c)
 			})
-			return err != nil || len(n.View().Members) > 1 // a node whose join times out starts alone
+			err = n.Join(a.GossipAddress())
+			return n.LockedOut() && isIncompatible(err) // a join may time out instead
 		})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)

@@ -39,7 +39,7 @@ type Config struct {
 
 	// Keys encrypt gossip. Each has 16, 24 or 32 bytes. The first one encrypts, all of them decrypt. Without keys, gossip is not encrypted.
 	Keys [][]byte
-	// KeysFixed says that no SetKeys will follow. Start then fails if the only nodes that answer have other keys.
+	// KeysFixed says that no SetKeys will follow. The node is then LockedOut if the only nodes that answer have other keys.
 	KeysFixed bool
 	// TLS secures the messages between nodes. nil means no TLS.
 	TLS *TLS

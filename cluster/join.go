@@ -24,7 +24,11 @@ func (c *Cluster) Join(address string) error {
 // rejoinLoop keeps trying to reach nodes that should be members but are not, for example after a network failure or while all nodes start.
 func (c *Cluster) rejoinLoop() {
 	for c.sleep(c.config.RejoinEvery) {
-		if err := c.joinMissing(c.ctx); isIncompatible(err) {
+		err := c.joinMissing(c.ctx)
+		if !c.isLockedOut(err) {
+			c.lockedOut.Store(false)
+		}
+		if isIncompatible(err) {
 			c.reportOutsider("gossip", err)
 		}
 	}
@@ -226,10 +230,14 @@ func isIncompatible(err error) bool {
 	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
 }
 
-// isLockedOut reports whether this node has joined nobody, and never will, because those that answered have other keys.
+// isLockedOut reports whether this node has joined nobody, because those that answered are incompatible or have other keys.
 func (c *Cluster) isLockedOut(err error) bool {
-	return c.config.KeysFixed && errors.Is(err, ErrOtherSecret) && c.list.NumMembers() == 1
+	refused := isIncompatible(err) || c.config.KeysFixed && errors.Is(err, ErrOtherSecret)
+	return refused && c.list.NumMembers() == 1
 }
+
+// LockedOut reports whether the nodes that this node should join have refused it ever since its start.
+func (c *Cluster) LockedOut() bool { return c.lockedOut.Load() }
 
 // joinError wraps an error from memberlist. memberlist flattens our errors to text, so this restores them for errors.Is.
 func joinError(address string, err error) error {

@@ -84,8 +84,9 @@ func TestOnlyTheSecretAdmits(t *testing.T) {
 	a, stray := startWith(t, with(ourSecret)), startWith(t, with(theirSecret))
 	b := startWith(t, with(ourSecret, a.GossipAddress(), stray.GossipAddress())) // one wrong node does not keep it out
 	for what, address := range map[string]string{"another secret": a.GossipAddress(), "no secret": startNode(t).GossipAddress()} {
-		if _, err := tryStart(t, with(theirSecret, address)); !errors.Is(err, ErrOtherSecret) {
-			t.Errorf("joining a node with %s: got %v", what, err)
+		n := startWith(t, with(theirSecret, address))
+		if err := n.Join(address); !errors.Is(err, ErrOtherSecret) || !n.LockedOut() || b.LockedOut() {
+			t.Errorf("joining a node with %s: got %v; locked out: %v, and the member: %v", what, err, n.LockedOut(), b.LockedOut())
 		}
 	}
 	eventually(t, "the refusal to be listed", func() bool {

@@ -954,6 +954,12 @@ paths:
             Or an app has encoded the # of the link, and the answer leads to the repaired link.
           content: {text/html: {schema: {type: string}}}
         "304": {$ref: "#/components/responses/NotModified"}
+        "503":
+          description: The node cannot show the board now. A node that may be out of date still sends the page, which then waits.
+          content:
+            text/html: {schema: {type: string}}
+            text/plain: {schema: {type: string}}
+            application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
         default: {$ref: "#/components/responses/Problem"}
 
   /api/v1/reports:

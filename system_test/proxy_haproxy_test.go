@@ -87,3 +87,38 @@ func TestHAProxy(t *testing.T) {
 		t.Errorf("the node has ignored %v forged addresses, want 1", ignored)
 	}
 }
+
+// A full node has the fewest connections here, so HAProxy would send it every newcomer.
+func TestFullNodeSendsNewcomersOn(t *testing.T) {
+	t.Parallel()
+	o := startOwner(t, "--sessions-max=6")
+	edge := o.startEdge("--sessions-max=1")
+	address, haproxy := startHAProxy(t, "", []string{hostOf(edge.url), hostOf(o.url)}, 400)
+	balancer := &node{t: t, url: "http://" + address}
+	eventually(t, proxyTimeout, "HAProxy to serve", balancer.isReady)
+	var viewers []*client.Session
+	for edge.status().Sessions == 0 {
+		viewers = append(viewers, balancer.connect(client.Options{Whole: true}))
+	}
+	eventually(t, proxyTimeout, "HAProxy to avoid the edge", func() bool {
+		return haproxy.Stderr.Count("best_nodes/node1 is stopping") > 0
+	})
+	for len(viewers) < 7 {
+		viewers = append(viewers, balancer.connect(client.Options{Whole: true}))
+	}
+
+	eventually(t, proxyTimeout, "all nodes to stay in the balancer when all are full", func() bool {
+		<-time.After(scrapePause)
+		const check = "/readyz?for=balancer"
+		return edge.fetch("GET", check, "").status == http.StatusOK && o.fetch("GET", check, "").status == http.StatusOK
+	})
+	balancer.board()
+	if _, err := client.Dial(t.Context(), balancer.url, client.Options{}); err == nil {
+		t.Error("a full node has opened another session")
+	}
+	for i, viewer := range viewers {
+		if viewer.Stats().Losses > 0 {
+			t.Errorf("viewer %d has lost the connection", i)
+		}
+	}
+}

@@ -133,6 +133,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		RefusesPlacements: s.health.refusesPlacements,
 	})
 	deps.Board.SetAccessCheck(s.checkViewers)
+	deps.Board.SetDemand(s.demand)
 	s.live = live.New(live.Deps{
 		Feed:         deps.Board,
 		Peers:        deps.Board,

@@ -35,8 +35,19 @@ func (h *health) answerBalancer(w http.ResponseWriter, r *http.Request, readines
 		status = http.StatusNotFound // HAProxy then sends no new players, but keeps the open connections
 	case !h.duties().Has(duty.TakePlayers):
 		status = http.StatusServiceUnavailable
+	case !h.duties().Has(duty.TakeNewcomers):
+		status = http.StatusNotFound
 	}
 	return httpjson.Write(w, status, readiness)
+}
+
+// demand tells the actors whether players come to this node, and whether it has room for more.
+func (s *Server) demand() duty.Demand {
+	reserve := s.cfg.SessionsMax / 100 // for those who arrive before the balancer's next check
+	return duty.Demand{
+		Balanced: s.health.balancer.isRegular(time.Now()),
+		Full:     s.sessions.Count() >= s.cfg.SessionsMax-reserve,
+	}
 }
 
 // isFromProxy reports whether a trusted proxy has made a request itself, and not passed it on.
@@ -65,6 +76,13 @@ func (b *balancerWatch) recordCheck(now time.Time) {
 	if b.checks >= balancerChecksMin && now.Sub(b.first) >= balancerGapMax {
 		b.lastRegular = now
 	}
+}
+
+// isRegular reports whether regular checks have begun, and go on. An overload may slow them down.
+func (b *balancerWatch) isRegular(now time.Time) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return now.Sub(b.last) <= balancerSilence && now.Sub(b.lastRegular) < balancerForgotten
 }
 
 // hasStopped reports whether regular checks have ended.

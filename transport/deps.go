@@ -52,6 +52,8 @@ type BoardReader interface {
 	Saturated() bool
 	// SetAccessCheck sets the function that closes the websockets of those who may no longer see the board.
 	SetAccessCheck(check func())
+	// SetDemand sets the function that says whether a balancer uses this node, and whether the node is full.
+	SetDemand(read func() duty.Demand)
 }
 
 // Archive has the finished events and their atlases (package archive/site).

@@ -22,7 +22,7 @@ const dutiesCheckEvery = time.Second
 // checkDuty returns a problem if the node may be too outdated for a public request. On a late node, it first waits.
 func (s *Server) checkDuty(r *http.Request) error {
 	needed := dutyFor(r.URL.Path)
-	if needed == 0 || s.deps.Board.AwaitCurrent(r.Context(), needed) {
+	if needed == 0 || s.page.HasFile(r.URL.Path) || s.deps.Board.AwaitCurrent(r.Context(), needed) {
 		return nil
 	}
 	duties := s.deps.Board.Duties()
@@ -36,6 +36,16 @@ func (s *Server) checkDuty(r *http.Request) error {
 	refusal := problem.Refusal(code, 0)
 	refusal.Detail = "this server has a fault, and may be out of date: try again, to reach another one"
 	return refusal
+}
+
+// refuseAsOutdated answers a request that checkDuty has refused. A visitor still gets the page.
+func (s *Server) refuseAsOutdated(w http.ResponseWriter, r *http.Request, err error) {
+	if r.URL.Path == "/" && isRead(r.Method) {
+		s.page.ServeUnavailable(w, r)
+		return
+	}
+	_, r.Pattern = s.publicMux.Handler(r) // the format of the answer depends on the route
+	s.refuseCaller(w, r, err)
 }
 
 // dutyFor returns the duty that a public path needs. A new route is safe without an entry here.

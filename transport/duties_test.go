@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -44,6 +45,20 @@ func TestOutdatedNodeShowsNothing(t *testing.T) {
 	})
 }
 
+// Without the page, a visitor would see JSON, and would have to reload by hand.
+func TestOutdatedNodeServesThePage(t *testing.T) {
+	h := start(t, func(cfg *Config) {
+		cfg.Web = fstest.MapFS{"index.html": {Data: []byte("<head></head>")}, "assets/app.js": {Data: []byte("1")}}
+	})
+	h.fake.lostDuties.Store(uint32(duty.All))
+	index := h.do("GET", "/", "")
+	wantStatus(t, "the index", index, 503)
+	if body := string(index.body); !strings.HasPrefix(body, "<head>") || strings.Contains(body, "og:") || len(index.Cookies()) > 0 {
+		t.Errorf("got %s and %v, want the page without a preview or an identity", body, index.Cookies())
+	}
+	wantStatus(t, "its script", h.do("GET", "/assets/app.js", ""), 200)
+}
+
 // Settings that the node has only heard of may have made the board private.
 func TestRequestsWaitForNewSettings(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
@@ -58,6 +73,8 @@ func TestBalancerCheck(t *testing.T) {
 		h.fake.ready = board.Readiness{Reasons: []string{"store: down for all"}}
 		wantStatus(t, "for programs", h.do("GET", readyzPath, ""), 503)
 		wantStatus(t, "no node is better", h.do("GET", balancerCheck, ""), 200)
+		h.fake.lostDuties.Store(uint32(duty.TakeNewcomers))
+		wantStatus(t, "another node has room", h.do("GET", balancerCheck, ""), 404)
 		h.fake.lostDuties.Store(uint32(duty.TakePlayers))
 		wantStatus(t, "another node is better", h.do("GET", balancerCheck, ""), 503)
 		h.health.draining.Store(true)
@@ -93,6 +110,9 @@ func TestLostBalancer(t *testing.T) {
 				t.Errorf("%+v: a fault while the checks go on", c)
 			}
 			watch.recordCheck(now)
+		}
+		if watch.isRegular(now) != c.want || watch.isRegular(now.Add(time.Minute)) {
+			t.Errorf("%+v: wrong verdict on whether a balancer uses the node", c)
 		}
 		if watch.hasStopped(now.Add(time.Minute)) != c.want || watch.hasStopped(now.Add(2*time.Hour)) {
 			t.Errorf("%+v: wrong verdict after the last check", c)

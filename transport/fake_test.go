@@ -324,6 +324,8 @@ func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {
 
 func (*fakeSystem) SetAccessCheck(func()) {}
 
+func (*fakeSystem) SetDemand(func() duty.Demand) {}
+
 func (f *fakeSystem) Duties() duty.Set { return duty.All &^ duty.Set(f.lostDuties.Load()) }
 
 // state returns counts that tell whether anything reached the board.

@@ -83,8 +83,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := s.checkDuty(r); err != nil {
-		_, r.Pattern = s.publicMux.Handler(r) // the format of the answer depends on the route
-		s.refuseCaller(w, r, err)
+		s.refuseAsOutdated(w, r, err)
 		return
 	}
 	s.dispatch(w, r)

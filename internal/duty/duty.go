@@ -21,9 +21,12 @@ const (
 	ShowRecords
 	// TakePlayers is to pass the load balancer's health check.
 	TakePlayers
+	// TakeNewcomers is to ask the load balancer for new connections, and not only to keep the open ones.
+	// It counts only together with TakePlayers.
+	TakeNewcomers
 
 	// All are the duties of a healthy node.
-	All = Own | Plan | Write | ShowTiles | ShowRecords | TakePlayers
+	All = Own | Plan | Write | ShowTiles | ShowRecords | TakePlayers | TakeNewcomers
 )
 
 // Has reports whether the set has all the given duties.
@@ -35,11 +38,18 @@ func (s Set) SendsViewersAway() bool { return !s.Has(ShowTiles) && !s.Has(TakePl
 
 // String lists the duties, for the log.
 func (s Set) String() string {
+	all := []string{"own", "plan", "write", "show tiles", "show records", "take players", "take newcomers"}
 	var names []string
-	for i, name := range []string{"own", "plan", "write", "show tiles", "show records", "take players"} {
+	for i, name := range all {
 		if s.Has(1 << i) {
 			names = append(names, name)
 		}
 	}
 	return strings.Join(names, ", ")
+}
+
+// Demand is what a node's HTTP server knows about the players who come to it.
+type Demand struct {
+	Balanced bool // a load balancer checks the node regularly
+	Full     bool // the node has nearly as many websockets as it allows
 }

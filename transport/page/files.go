@@ -52,6 +52,9 @@ func (a *API) GetFile(w http.ResponseWriter, r *http.Request) (served bool) {
 	return true
 }
 
+// HasFile reports whether a path names a file of the page. These files say nothing about the board.
+func (a *API) HasFile(urlPath string) bool { return a.bundle.files[parseFilePath(urlPath).name] != nil }
+
 // filePath is the path of a request for a file: /name, /assets/name or /assets/<hash>/name.
 type filePath struct {
 	name     string

@@ -55,6 +55,17 @@ func (a *API) GetIndex(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// ServeUnavailable answers with the status 503 and a stranger's index, because the node cannot tell who may see the
+// board. The page says that it waits, and keeps trying to connect.
+func (a *API) ServeUnavailable(w http.ResponseWriter, r *http.Request) {
+	index := a.bundle.strangersIndex
+	setPageHeaders(w.Header(), httpjson.CacheNone, a.policyFor(r))
+	w.Header().Set("Content-Type", index.mediaType)
+	w.Header().Set("Retry-After", "1")
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_, _ = w.Write(index.body) // the visitor may have left
+}
+
 // mayShareIndex reports whether a cache may give the index for r to others.
 // It may not if something in front of the node signs people in, because a cached copy would skip that step.
 // The index itself depends only on the scheme, the host and the query.

@@ -1,5 +1,5 @@
 // Package fitness decides which duties a node has, so that one faulty machine does not stop the board. No other code
-// makes that decision. Begin with the table lostDuties, then read Decider.Decide.
+// makes that decision. Begin with the table consequences, then read Decider.Decide.
 //
 // A node judges only itself, by comparing itself with the other nodes. It gives up duties if the other nodes are better
 // off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor viewers.
@@ -54,9 +54,9 @@ const (
 	StoreLost    // the store works for a peer, but not for this node
 	RecordsStale // other nodes may have stored changes that this node could not read
 	TilesStale   // besides RecordsStale or Behind, the node might lack tiles, or cannot tell who may see them
-	CutOff       // another group is larger, or was larger and is now as large; or the node reaches too few members
-	LostTieBreak // an equally large group serves the board too, and takes the players
-	OtherBoard   // the node has no peers, and a cluster that serves another board tries to join the node
+	CutOff       // another group serves the board (see groups.go), or the node reaches too few members
+	LostTieBreak // an equal group serves the board too, and takes the players
+	Refused      // the node has the wrong key or keyspace
 	Slow         // the store latency or the timer lag has reached slowMs, and other nodes are clearly quicker
 	Unstable     // the node is Interrupted, and other nodes can take over
 	Crashing     // the peers have seen the node crash repeatedly, or the node is Unstable because of panics
@@ -64,73 +64,84 @@ const (
 	ClockLeads   // the node's clock is ahead of its only peer's clock
 	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if a peer can take over
 	ClockFarOff  // the node's clock is wrong by more than farOffMs
-	Starved      // timers fire so late that the node could go on showing what a moderator has just hidden
+	_            // reserved; release 0.6.0 sets it together with Slow
 
 	// Releases up to 0.6.0 ignore the findings from here on.
 
 	// AnswersClockProbes is set in every condition that Decide returns.
 	AnswersClockProbes
-	TimersLate // a symptom: at least one timer has fired late recently
-	StoreLate  // a symptom: at least one call to the store was slow recently
-	Behind     // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
+	TimersLate  // a symptom: at least one timer has fired late recently
+	StoreLate   // a symptom: at least one call to the store was slow recently
+	Behind      // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
+	Balanced    // a load balancer checks the node regularly
+	HasPlayers  // the node has websockets
+	OtherKey    // the node's session key is not the board's; no fault if all nodes have that key
+	Full        // the node has nearly as many websockets as it allows
+	Overflowing // the node is Full, and a peer has room
 )
 
-// lostDuties says which duties each finding costs, and what operators read about the finding.
+// consequence says what a finding costs, and what operators read about it. docs/cluster.md has the same table of faults.
+type consequence struct {
+	finding Condition
+	lost    duty.Set
+	kind    board.FaultKind // "" if the finding is no fault
+	// label is the label of the metric placed_not_ready, or "" if the node stays ready. Package membership adds the labels
+	// of the clock, which an edge lacks.
+	label  string
+	detail string // continues a sentence whose subject is the node
+}
+
+// consequences has a row for each finding that costs a duty.
 //
 // The order matters, because Condition.Fault reports the first match. So a cause comes before its effects. For example,
 // Slow comes before CutOff, because a slow node may also lose its peers.
-var lostDuties = []struct {
-	finding Condition
-	duties  duty.Set
-	kind    board.FaultKind // "" if operators are not told about the finding
-	detail  string          // continues a sentence that begins with the node's address
-}{
-	{finding: Joining, duties: duty.Own | duty.Plan},
-	{finding: Loading, duties: duty.TakePlayers},
-	{finding: Draining, duties: duty.Own | duty.TakePlayers},
+var consequences = []consequence{
+	{finding: Joining, lost: duty.Own | duty.Plan},
+	{finding: Loading, lost: duty.TakePlayers},
+	{finding: Draining, lost: duty.Own | duty.TakePlayers},
+	{finding: Overflowing, lost: duty.TakeNewcomers},
 	{
-		Slow, duty.Own | duty.TakePlayers,
-		board.FaultSlow, "is much slower than the other nodes: check its processor, memory and network",
-	},
-	{finding: Starved, duties: duty.ShowTiles | duty.ShowRecords},
-	{Crashing, duty.TakePlayers, board.FaultUnstable, "keeps crashing: read its log"},
-	{
-		Unstable, duty.Own | duty.TakePlayers,
-		board.FaultUnstable, "keeps losing the other nodes: check its network",
+		Refused, duty.TakePlayers, board.FaultRefused, "cut",
+		"has another key or board than the other nodes: check its session key, its secret and --cassandra-keyspace",
 	},
 	{
-		CutOff, duty.All &^ duty.Write,
-		board.FaultCut, "does not reach the other nodes: check its --join, its secret and the network",
+		Slow, duty.Own | duty.TakePlayers, board.FaultSlow, "slow",
+		"is much slower than the other nodes: check its processor, memory and network",
+	},
+	{Crashing, duty.TakePlayers, board.FaultUnstable, "", "keeps crashing: read its log"},
+	{
+		Unstable, duty.Own | duty.TakePlayers, board.FaultUnstable, "unstable",
+		"keeps losing the other nodes, or its actors keep panicking: read its log, and check its network",
 	},
 	{
-		LostTieBreak, duty.TakePlayers,
-		board.FaultCut, "serves the board apart from other nodes: check --join, the secret and the network",
+		CutOff, duty.All &^ duty.Write, board.FaultCut, "cut",
+		"does not reach the other nodes: check its --join, its secret and the network",
 	},
 	{
-		OtherBoard, duty.TakePlayers,
-		board.FaultRefused, "has another board than the nodes that try to join it: check --cassandra-keyspace",
+		LostTieBreak, duty.TakePlayers, board.FaultCut, "stranger",
+		"serves the board apart from other nodes: check --join, the secret and the network",
 	},
 	{
-		StoreLost, duty.Own | duty.TakePlayers,
-		board.FaultStore, "cannot use the store, although other nodes can: check its network",
+		StoreLost, duty.Own | duty.TakePlayers, board.FaultStore, "store_here",
+		"cannot use the store, although other nodes can: check its network",
 	},
 	{
-		RecordsStale, duty.ShowRecords | duty.TakePlayers,
-		board.FaultStore, "has lost the store or was frozen, and is catching up: if this lasts, check its network",
+		RecordsStale, duty.ShowRecords | duty.TakePlayers, board.FaultStore, "store_here",
+		"has lost the store or was frozen, and is catching up: if this lasts, check its network",
 	},
-	{finding: Behind, duties: duty.ShowRecords},
-	{finding: TilesStale, duties: duty.ShowTiles},
+	{finding: Behind, lost: duty.ShowRecords},
+	{finding: TilesStale, lost: duty.ShowTiles},
 	{
-		ClockOff, duty.Own | duty.Plan,
-		board.FaultClock, "has a clock that differs from the others, or has just jumped: check its time service",
+		ClockOff, duty.Own | duty.Plan, board.FaultClock, "",
+		"has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
-	{finding: ClockFarOff, duties: duty.Write | duty.ShowRecords | duty.TakePlayers},
+	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewcomers},
 	{
-		ClockLeads, duty.Plan,
-		board.FaultClock, "has a clock that is ahead of the only other node: check the time service on both",
+		ClockLeads, duty.Plan, board.FaultClock, "",
+		"has a clock that is ahead of the only other node: check the time service on both",
 	},
-	{finding: ClockJumped, duties: duty.Plan},
+	{finding: ClockJumped, lost: duty.Plan},
 }
 
 // HasAny reports whether the condition has one of the given findings.
@@ -139,23 +150,32 @@ func (c Condition) HasAny(findings Condition) bool { return c&findings != 0 }
 // Duties returns what a node in this condition may do.
 func (c Condition) Duties() duty.Set {
 	duties := duty.All
-	for _, f := range lostDuties {
+	for _, f := range consequences {
 		if c.HasAny(f.finding) {
-			duties &^= f.duties
+			duties &^= f.lost
 		}
 	}
 	return duties
 }
 
-// Fault returns the main fault of a node in this condition: the first of its findings in lostDuties that has a kind.
+// Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
 // The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
-	for _, f := range lostDuties {
+	for _, f := range consequences {
 		if c.HasAny(f.finding) && f.kind != "" {
 			return board.Fault{Machine: address, Kind: f.kind, Detail: f.detail}, true
 		}
 	}
 	return board.Fault{}, false
+}
+
+// EachNotReady calls visit with the label of each finding that makes a node not ready, and a sentence for operators.
+func (c Condition) EachNotReady(visit func(label, text string)) {
+	for _, f := range consequences {
+		if c.HasAny(f.finding) && f.label != "" {
+			visit(f.label, string(f.kind)+": this node "+f.detail)
+		}
+	}
 }
 
 // If returns c if applies is true, and otherwise the empty condition.

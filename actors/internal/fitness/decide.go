@@ -24,9 +24,9 @@ const (
 	longGraceMs = 15_000
 	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
 	outOfTouchMs = storeSilentMs + StoreGraceMs
-
-	// settledSplitMs is how long the groups of a split cluster may need to learn their true sizes.
-	settledSplitMs = 10_000
+	// overloadPatienceMs is how long a node postpones a fault while most nodes lack processor time. Its work and its
+	// viewers would only add to their load.
+	overloadPatienceMs = 60_000
 )
 
 // Some findings are held for these periods after their cause has ended.
@@ -51,12 +51,10 @@ type Decider struct {
 	noStore, behind          hold
 	recordsStale, tilesStale hold
 
-	// The state of judgeGroup.
-	outnumbered timer // runs while another group is larger than this node's group
-	staysCutOff bool  // the group was outnumbered for settledSplitMs, and has been outnumbered or tied ever since
-	cutOff      hold
-
-	pace pace
+	groups     groups
+	overloaded hold  // the node has lacked processor time lately
+	excused    timer // runs while the node has a fault that overload may explain
+	pace       pace
 
 	// The state of judgeClock.
 	outvoted bool // the clock was ClockFarOff when the node last had peers
@@ -67,18 +65,37 @@ func (d *Decider) Decide(f *Facts) Condition {
 	if d.last == 0 {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
-	c := Reported | AnswersClockProbes | f.Stage | ClockJumped.If(!f.ClockTrusted)
+	c := Reported | AnswersClockProbes | f.Observed | ClockJumped.If(!f.ClockTrusted)
+	c |= Overflowing.If(c.HasAny(Full) && f.hasRoomElsewhere())
 	noStore := f.WritesFail || f.StoreSilentMs > storeSilentMs
 	// One answer among many timeouts must not convince the peers that the store works for this node.
 	c |= NoStore.If(d.noStore.update(f.NowMs, noStore, StoreGraceMs))
 	if !f.SoleOwner { // no other node could take over the duties of a sole owner
 		c |= d.judgeStore(f, noStore)
-		c |= d.judgeGroup(f)
+		c |= d.groups.judge(f, d.last)
 		c |= d.pace.judge(f, noStore, f.NowMs-d.lastMs)
 		c |= d.judgeClock(f)
+		c = d.excuseOverload(f, c)
 	}
 	d.last, d.lastMs = c, f.NowMs
 	return c
+}
+
+// excuseOverload postpones the faults that rest on silence, if the node lacks processor time. The missing messages may
+// then wait in the node's sockets. The node shows nothing new, but keeps its work and its viewers.
+func (d *Decider) excuseOverload(f *Facts, c Condition) Condition {
+	const fromSilence = CutOff | LostTieBreak | StoreLost | RecordsStale
+	overloaded := d.overloaded.update(f.NowMs, c.HasAny(TimersLate) && c.HasAny(Lagging), HiccupMs)
+	faultyMs := d.excused.update(f.NowMs, c.HasAny(fromSilence))
+	patienceMs := int64(overloadPatienceMs)
+	if f.isHalf(f.healthyWithout(TimersLate)) {
+		patienceMs = HiccupMs
+	}
+	isNew := c.HasAny(fromSilence) && !d.last.HasAny(fromSilence)
+	if !overloaded || !isNew || faultyMs >= patienceMs || c.HasAny(Slow|Refused) {
+		return c
+	}
+	return c&^fromSilence | Behind | TilesStale.If(c.HasAny(CutOff))
 }
 
 // judgeStore finds out whether other nodes may be storing changes that this node cannot read. If the store fails for
@@ -118,7 +135,7 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	// current records, which say who may see it. The board is known to be public if this node's settings say so,
 	// no peer has newer settings, and some peer has current records. Just after a freeze, the peers' statuses may be
 	// outdated, so they confirm nothing.
-	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale)
+	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|Behind)
 	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
 
 	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, or until the records are current.
@@ -151,41 +168,13 @@ func (w *settingsWait) update(f *Facts) int64 {
 	return w.waiting.update(f.NowMs, f.lacksSettings())
 }
 
-// judgeGroup settles which group of a split cluster takes the players. The larger group wins. In a tie, the group with
-// the lowest address wins. Both groups read the same roster, so they never both give up the players. judgeGroup also
-// finds OtherBoard.
-func (d *Decider) judgeGroup(f *Facts) Condition {
-	own := f.Group()
-	isOwn := func(address string) bool { return slices.Contains(own, address) }
-	outnumbered, tied, lostTie := false, false, false
-	for _, other := range f.Outsiders {
-		// A rival is an outsider that is fit to own shards and regions, and whose group shares no node with this group.
-		isRival := other.Condition.Duties().Has(duty.Own) && !slices.ContainsFunc(other.Group, isOwn)
-		if !isRival {
-			continue
-		}
-		switch {
-		case len(other.Group) > len(own):
-			outnumbered = true
-		case len(other.Group) == len(own):
-			tied = true
-			lostTie = lostTie || other.Group[0] < own[0] // groups are sorted
-		}
-	}
-	// A group that was outnumbered for settledSplitMs stays cut off in a later tie. For example, two nodes serve the
-	// board, and a third is cut off. While one of the two restarts, the third must not take the players.
-	outnumberedMs := d.outnumbered.update(f.NowMs, outnumbered)
-	if outnumberedMs >= settledSplitMs {
-		d.staysCutOff = true
-	} else if !tied && !outnumbered {
-		d.staysCutOff = false
-	}
-	// A node without processor time may only be late in reading its peers' statuses.
-	isStarved := d.last.HasAny(TimersLate) && d.last.HasAny(Lagging)
-	isProven := outnumbered && (!isStarved || outnumberedMs >= HiccupMs)
-	cutOff := d.cutOff.update(f.NowMs, isProven || d.staysCutOff || f.Isolated, tilesCatchUpMs)
-	aloneAgainstCluster := len(own) == 1 && f.ForeignNodes > 1
-	return CutOff.If(cutOff) | LostTieBreak.If(lostTie) | OtherBoard.If(aloneAgainstCluster)
+// hasRoomElsewhere reports whether the balancer could send newcomers to a peer.
+func (f *Facts) hasRoomElsewhere() bool {
+	return slices.ContainsFunc(f.Peers, func(peer Other) bool {
+		c := peer.Condition
+		isReachable := c.HasAny(Balanced) || !f.Observed.HasAny(Balanced)
+		return isReachable && !c.HasAny(Full) && c.Duties().Has(duty.TakePlayers)
+	})
 }
 
 // timer measures how long a statement has been true without a break.

@@ -16,6 +16,9 @@ func TestDecide(t *testing.T) {
 	edge := func(skewMs int64, c Condition) Other {
 		return Other{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
 	}
+	rivals := func(c Condition) []Other {
+		return []Other{{Address: "a", Condition: Reported | AnswersClockProbes | c, Group: []string{"a", "b"}}}
+	}
 	for name, c := range map[string]struct {
 		facts Facts
 		lost  duty.Set
@@ -51,6 +54,18 @@ func TestDecide(t *testing.T) {
 		"a node without processor time": {
 			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
 		},
+		"a node that is refused at its start":     {Facts{LockedOut: true}, duty.All &^ duty.Write},
+		"a node that a wrong node refuses":        {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(OtherKey)}, 0},
+		"a wrong key beside a right one":          {Facts{Observed: OtherKey, Peers: rivals(0)}, duty.TakePlayers},
+		"all have another key":                    {Facts{Observed: OtherKey, Peers: rivals(OtherKey)}, 0},
+		"players, and a larger group without any": {Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0},
+		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
+		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
+		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
+		"only a node without a balancer has room": {Facts{Observed: Full | Balanced, Peers: rivals(0)}, 0},
+		"a late node misses its late peers": {
+			Facts{TimerLag: always(400), Outsiders: rivals(Lagging | TimersLate)}, duty.ShowTiles | duty.ShowRecords,
+		},
 		"a busy node":             {Facts{TimerLag: always(400), Peers: []Other{owner(0), owner(0)}}, 0},
 		"all lack processor time": {Facts{TimerLag: always(600), Peers: []Other{edge(0, Lagging), edge(0, Lagging)}}, 0},
 		"a larger group that is stopping": {
@@ -79,23 +94,6 @@ func TestThawedNodeCatchesUpFirst(t *testing.T) {
 	}
 }
 
-// A stray node must not take the players from a cluster of two while that restarts one node.
-func TestStrayNodeKeepsYielding(t *testing.T) {
-	for outnumberedMs, want := range map[int64]bool{settledSplitMs: true, 2000: false} {
-		var d Decider
-		f := Facts{Address: "a", ClockTrusted: true, Outsiders: []Other{{Group: []string{"b", "c"}}}}
-		for ; f.NowMs < 30_000; f.NowMs += 1000 {
-			d.Decide(&f)
-			if f.NowMs == outnumberedMs {
-				f.Outsiders[0].Group = []string{"b"}
-			}
-		}
-		if got := d.Decide(&f).HasAny(CutOff); got != want {
-			t.Errorf("outnumbered for %d ms, then tied: it yields: %v, want %v", outnumberedMs, got, want)
-		}
-	}
-}
-
 // The store's clock alone may delay a node, but must not keep the board closed.
 func TestLoneNodeTrustsItsClockInTheEnd(t *testing.T) {
 	var d Decider
@@ -108,3 +106,15 @@ func TestLoneNodeTrustsItsClockInTheEnd(t *testing.T) {
 }
 
 func always(ms int64) Delays { return Delays{ms, ms, ms} }
+
+func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
+	var d Decider
+	late := Other{Condition: Lagging | TimersLate, Group: []string{"b", "c"}}
+	f := Facts{Address: "a", ClockTrusted: true, TimerLag: always(400), Outsiders: []Other{late}}
+	for ; f.NowMs < 2*overloadPatienceMs; f.NowMs += 1000 {
+		duties := d.Decide(&f).Duties()
+		if duties.Has(duty.ShowTiles) || duties.SendsViewersAway() != (f.NowMs >= overloadPatienceMs) {
+			t.Fatalf("after %d ms, the node may %v", f.NowMs, duties)
+		}
+	}
+}

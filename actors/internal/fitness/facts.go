@@ -9,7 +9,7 @@ type Facts struct {
 	InCluster bool      // the node gossips, though it may have no peers at the moment
 	Edge      bool      // the node owns nothing, and uses the store of a sole owner
 	SoleOwner bool      // the node has edges and the embedded store, so no other node can take over
-	Stage     Condition // any of Joining, Loading and Draining
+	Observed  Condition // the findings that need no judgement: the stages, Balanced, HasPlayers, Full and OtherKey
 
 	StoreSilentMs int64  // the time since the store last answered the probe, a call that the node makes every second
 	StoreLatency  Delays // the duration of the probe, including the wait for the processor
@@ -32,6 +32,7 @@ type Facts struct {
 	OthersServe   bool    // gossip knows another node that may own shards and regions
 	Isolated      bool    // gossip works, but the actors' messages reach too few of the other members
 	ForeignNodes  int     // clusters that serve another board may try to join this node; the size of the largest
+	LockedOut     bool    // the nodes that this node should join have refused it ever since its start
 }
 
 // Delays summarises the last few measurements of a delay.

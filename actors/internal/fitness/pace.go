@@ -71,7 +71,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	waitsForStore := waitingMs >= newsMs && quickStores >= 2 && f.isHalf(quickStores)
 	staysSlow := wasSlow && typicalMs >= slowMs
 	slow := p.slow.update(f.NowMs, starves || waitsForStore || staysSlow, slowHoldMs)
-	// A node that was starved needs time to read the records that it has missed.
+	// A starved node could go on showing what a moderator has just hidden. It then needs time to read the records.
 	starved := p.starved.update(f.NowMs, starves, recordsCatchUpMs)
 
 	// Only the statuses that arrive after an interruption show whether the peers were interrupted or late too.
@@ -83,7 +83,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
 	// two other members, it assumes that its own network has failed.
 	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore
-	faults := Slow.If(slow) | Starved.If(starved) |
+	faults := Slow.If(slow) | (Behind | TilesStale).If(starved) |
 		Unstable.If(unstable || panicking) | Crashing.If(f.KeepsCrashing || panicking)
 	return symptoms | faults.If(halfAreHealthy || unplugged)
 }

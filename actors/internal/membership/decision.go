@@ -100,11 +100,17 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		Private:         n.Settings().Private,
 		OthersServe:     n.OthersServe(),
 	}
-	f.Stage |= fitness.Joining.If(n.Network != nil && !h.joined.Load())
-	f.Stage |= fitness.Loading.If(n.Loading.Count() > 0)
-	f.Stage |= fitness.Draining.If(n.Draining.Load())
+	f.Observed |= fitness.Joining.If(n.Network != nil && !h.joined.Load())
+	f.Observed |= fitness.Loading.If(n.Loading.Count() > 0)
+	f.Observed |= fitness.Draining.If(n.Draining.Load())
+	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.OtherKey.If(n.OtherKey)
+	if readDemand := n.Demand.Load(); readDemand != nil {
+		demand := (*readDemand)()
+		f.Observed |= fitness.Balanced.If(demand.Balanced) | fitness.Full.If(demand.Full)
+	}
 	if n.Network != nil {
 		h.peers.addFacts(&f)
+		f.LockedOut = n.Network.LockedOut()
 		for _, refused := range n.Network.Refused() {
 			f.ForeignNodes = max(f.ForeignNodes, refused.Nodes)
 		}

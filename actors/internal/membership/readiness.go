@@ -36,25 +36,11 @@ var notReadyReasons = []notReady{
 	reasonDraining,
 }
 
-// faultReasons has the findings of package fitness that make any node not ready, including an edge.
-var faultReasons = []struct {
-	findings fitness.Condition
-	reason   notReady
-	text     string
-}{
-	{fitness.StoreLost, reasonStoreFailsOnlyHere, "store: other nodes reach it: this node owns nothing until it does"},
-	{fitness.RecordsStale, reasonStoreFailsOnlyHere, "store: this node may have missed changes, and has to catch up"},
-	{fitness.CutOff, reasonCutOff, "messages reach too few of the other nodes: this node owns nothing"},
-	{fitness.LostTieBreak, reasonLostTieBreak, "a node outside this cluster also serves the board: check --join"},
-	{fitness.Slow, reasonSlow, "this node is much slower than the others: it owns nothing"},
-	{fitness.Unstable, reasonUnstable, "this node keeps losing the others: it owns nothing"},
-}
-
 // Readiness reports whether the node is ready for placements, and if not, why. The constants of notReady are the
 // possible reasons.
 //
 // This is the answer of the plain /readyz. A load balancer's check uses duty.TakePlayers instead, which more findings
-// affect, such as Crashing and OtherBoard.
+// affect, such as Crashing.
 func (h *Health) Readiness() board.Readiness {
 	r := board.Readiness{Reasons: []string{}}
 	h.eachNotReady(func(_ notReady, text string) { r.Reasons = append(r.Reasons, text) })
@@ -84,11 +70,7 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 	}
 	_, trusted := h.node.Clock.Now()
 	condition := h.current().condition
-	for _, fault := range faultReasons {
-		if condition.HasAny(fault.findings) {
-			visit(fault.reason, fault.text)
-		}
-	}
+	condition.EachNotReady(func(label, text string) { visit(notReady(label), text) })
 	if h.node.Role == node.RoleEdge {
 		// An edge stays ready without its owner's store. Otherwise a load balancer would drop all edges at once.
 		return

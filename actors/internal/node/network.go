@@ -21,6 +21,8 @@ type Network interface {
 	Serve(on bool)
 	// Refused returns the nodes that have recently been refused as members.
 	Refused() []RefusedNode
+	// LockedOut reports whether the nodes that this node should join have refused it ever since its start.
+	LockedOut() bool
 }
 
 // RefusedNode is a node that could not become a member.

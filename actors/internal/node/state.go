@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/recent"
 )
@@ -23,20 +24,21 @@ import (
 // State is what the parts of a node share. It is safe for concurrent use.
 type State struct {
 	// These fields do not change once the actors run.
-	Self    partition.Node // this node's identity
-	Role    Role
-	Version string     // the program's version
-	Commit  string     // the git commit that the program was built from; empty if unknown
-	Meta    store.Meta // the board's identity
-	Store   store.Store
-	Roster  store.Roster // nil if the store has no roster
-	Network Network      // nil if the node is not part of a cluster
-	Env     Environment
-	Clock   *GuardedClock
-	Log     *slog.Logger
-	Metrics *Metrics
-	Panics  *Panics
-	Ctx     context.Context // ends when the node stops
+	Self     partition.Node // this node's identity
+	Role     Role
+	Version  string     // the program's version
+	Commit   string     // the git commit that the program was built from; empty if unknown
+	Meta     store.Meta // the board's identity
+	OtherKey bool       // see actors.Config
+	Store    store.Store
+	Roster   store.Roster // nil if the store has no roster
+	Network  Network      // nil if the node is not part of a cluster
+	Env      Environment
+	Clock    *GuardedClock
+	Log      *slog.Logger
+	Metrics  *Metrics
+	Panics   *Panics
+	Ctx      context.Context // ends when the node stops
 
 	// Recent caches the blocks' newest commits, so that the node need not read them from Cassandra. See Cached.
 	Recent recent.Commits
@@ -60,8 +62,9 @@ type State struct {
 
 	rules atomic.Pointer[partition.Rules]
 
-	Saturated   atomic.Bool            // the node shares its store, and a crowd and its placements fill the processors
-	CheckAccess atomic.Pointer[func()] // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
+	Saturated   atomic.Bool                        // see query.Reader.Saturated
+	CheckAccess atomic.Pointer[func()]             // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
+	Demand      atomic.Pointer[func() duty.Demand] // see query.Reader.SetDemand; likewise
 }
 
 // Rules returns the newest settings that this node has read, in the form that the cores use.

@@ -87,6 +87,9 @@ func (r *Reader) Saturated() bool { return r.node.Saturated.Load() }
 // the next frame if the board has become private, or if the node was too late to know. The function may block.
 func (r *Reader) SetAccessCheck(check func()) { r.node.CheckAccess.Store(&check) }
 
+// SetDemand sets the function that tells the node's decisions what its HTTP server sees. The function must not block.
+func (r *Reader) SetDemand(read func() duty.Demand) { r.node.Demand.Store(&read) }
+
 // Duties returns what the node may do now. A faulty node leaves some duties to the others.
 func (r *Reader) Duties() duty.Set { return r.health.Duties() }
 

@@ -45,6 +45,8 @@ func (n *recordingNetwork) Serve(bool) {}
 
 func (n *recordingNetwork) Refused() []node.RefusedNode { return nil }
 
+func (n *recordingNetwork) LockedOut() bool { return false }
+
 func (n *recordingNetwork) Send(_ string, data []byte) bool {
 	message, err := envelope.Decode(data)
 	if err != nil {

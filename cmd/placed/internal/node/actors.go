@@ -19,6 +19,10 @@ import (
 // startActors joins the cluster, if there is one, and starts the actors.
 func (n *Node) startActors(ctx context.Context) (err error) {
 	config := n.actorsConfig()
+	config.OtherKey, err = n.hasOtherKey(ctx)
+	if err != nil {
+		return err
+	}
 	n.member, err = join.Start(ctx, n.joinConfig(), &config)
 	if err != nil {
 		return n.explainJoin(err)

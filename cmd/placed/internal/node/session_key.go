@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/placed-board/placed/app"
+	"github.com/placed-board/placed/store/cassandra"
 )
 
 // keyCheckTimeout bounds the check of the session key. Then the node starts without it.
@@ -27,4 +29,17 @@ func (n *Node) checkSessionKey(ctx context.Context) error {
 		n.keyWarnings = []string{warning}
 	}
 	return nil
+}
+
+// hasOtherKey reports whether a node of a cluster on Cassandra has a session key that is not the board's.
+func (n *Node) hasOtherKey(ctx context.Context) (bool, error) {
+	if n.config.Store != storeCassandra || n.config.Cluster.GossipListen == "" {
+		return false, nil
+	}
+	hash, err := app.ReadKeyHash(ctx, n.wrappedStore)
+	if cassandra.IsTemporary(err) {
+		return false, fmt.Errorf("read the hash of the session key: %w", err)
+	}
+	isKnown := err == nil && hash != nil && hash.ID != n.config.ForgetSessionKey // checkSessionKey reports other errors
+	return isKnown && hash.Rejects(n.serverConfig.SessionKey), nil
 }

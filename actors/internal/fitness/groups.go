@@ -1,0 +1,80 @@
+package fitness
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/placed-board/placed/internal/duty"
+)
+
+// groups settles which nodes serve the board if they do not all form one cluster. The network may be split, a node may
+// be configured wrongly, or a second cluster may use the same keyspace.
+//
+// Only one group can know all tiles, and so all removals. The other groups are CutOff. The group with the higher claim
+// wins, and then the larger group. All groups read the same roster, and a group that is CutOff is nobody's rival. So
+// some group always serves.
+type groups struct {
+	cutOff hold
+}
+
+// claim ranks a node's right to the board. A group has the highest claim of its nodes.
+func claim(c Condition) int {
+	switch {
+	case c.HasAny(OtherKey): // the node would sign everybody out
+		return 0
+	case c.HasAny(Balanced): // a balancer can send the other groups' players here
+		return 3
+	case c.HasAny(HasPlayers):
+		return 2
+	}
+	return 1
+}
+
+// judge returns the findings about the node's group. last is the node's previous condition.
+func (g *groups) judge(f *Facts, last Condition) Condition {
+	beaten, tied, lostTie := f.compareGroups()
+	// Two nodes may serve the board while a third is cut off. If one of the two restarts, the third must stay out.
+	staysOut := tied && last.HasAny(CutOff)
+	cutOff := g.cutOff.update(f.NowMs, beaten || staysOut || f.Isolated, tilesCatchUpMs)
+	refused := f.isRefused(last)
+	// A node that has been refused from its start has no players to keep, and may have the wrong board.
+	return CutOff.If(cutOff || refused && f.LockedOut) | LostTieBreak.If(lostTie) | Refused.If(refused)
+}
+
+// compareGroups compares the node's group with each rival. A rival is an outsider that may own shards and regions, and
+// whose group shares no node with this group. The group with the lowest address wins a tie.
+func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
+	own, ownClaim := f.Group(), claim(f.Observed)
+	for _, peer := range f.Peers {
+		ownClaim = max(ownClaim, claim(peer.Condition))
+	}
+	isOwn := func(address string) bool { return slices.Contains(own, address) }
+	for _, rival := range f.Outsiders {
+		if !rival.Condition.Duties().Has(duty.Own) || slices.ContainsFunc(rival.Group, isOwn) {
+			continue
+		}
+		lead := len(rival.Group) - len(own)
+		// Releases up to 0.6.0 compare only sizes. So do nodes without gossip, which are meant to run side by side.
+		if f.InCluster && rival.Condition.HasAny(AnswersClockProbes) {
+			lead = cmp.Or(claim(rival.Condition)-ownClaim, lead)
+		}
+		beaten = beaten || lead > 0
+		tied = tied || lead == 0
+		lostTie = lostTie || lead == 0 && rival.Group[0] < own[0] // groups are sorted
+	}
+	return beaten, tied, lostTie
+}
+
+// isRefused reports whether the node, and not the others, has the wrong key or keyspace.
+func (f *Facts) isRefused(last Condition) bool {
+	others := slices.Concat(f.Peers, f.Outsiders)
+	if len(others) > 0 { // they share this keyspace, whose stored hash says which key is right
+		hasBoardsKey := func(other Other) bool {
+			return other.Condition.HasAny(AnswersClockProbes) && !other.Condition.HasAny(OtherKey)
+		}
+		return f.Observed.HasAny(OtherKey) && slices.ContainsFunc(others, hasBoardsKey)
+	}
+	// Nothing says which of two keyspaces is right. A cluster wins against a single node, even while it restarts a node.
+	// Between two single nodes, the node that started later yields.
+	return f.ForeignNodes > 1 || f.ForeignNodes > 0 && last.HasAny(Refused) || f.LockedOut
+}
