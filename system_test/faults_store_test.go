@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -124,6 +125,29 @@ func slowAndSilentStore(tr *trial) {
 	tr.storm.awaitEveryone()
 	tr.checkCommitsResent()
 	tr.finish()
+}
+
+// A store that answers too late must delay a node's start, and not end it.
+func TestStartWaitsForABusyCassandra(t *testing.T) {
+	t.Parallel()
+	keyspace := []string{"--store", "cassandra", "--cassandra-keyspace", cassandratest.NewKeyspace()}
+	host := cassandratest.SharedAddr(t)
+	startNode(t, append(keyspace, "--cassandra-hosts", host, "--create-schema")...).stop()
+
+	const promptAnswers = 60 // enough to connect, but not to start
+	var answers atomic.Int64
+	proxy := startCQLProxy(t, "127.0.0.1", host, func() time.Duration {
+		if answers.Add(1) <= promptAnswers {
+			return 0
+		}
+		return time.Minute
+	})
+	proxy.delaying.Store(true)
+	n := newNode(t, append(keyspace, "--cassandra-hosts", proxy.address, "--cassandra-timeout", "2s")...)
+	n.launch()
+	n.awaitLog("Cassandra is busy")
+	proxy.delaying.Store(false)
+	n.awaitReady()
 }
 
 // unknownCommits is how many commits of a node ended without a known outcome.

@@ -30,3 +30,12 @@ func IsTemporary(err error) bool {
 	_, isNetwork := errors.AsType[net.Error](err)
 	return isNetwork || slices.ContainsFunc(noAnswerErrors, func(target error) bool { return errors.Is(err, target) })
 }
+
+// IsBusy reports whether Cassandra has accepted the connection, but has not carried out a request in time, or lacks a
+// quorum. Unlike IsTemporary, it is false for a wrong address or password.
+func IsBusy(err error) bool {
+	if answer, answered := errors.AsType[gocql.RequestError](err); answered {
+		return slices.Contains(temporaryCodes, answer.Code())
+	}
+	return errors.Is(err, gocql.ErrTimeoutNoResponse) || errors.Is(err, gocql.ErrNoStreams)
+}

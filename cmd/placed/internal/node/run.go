@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/store/cassandra"
 )
 
 const (
@@ -16,6 +18,8 @@ const (
 	stopTimeout = 10 * time.Second
 	// shortStopTimeout replaces stopTimeout if the drain has timed out. A stuck store is unlikely to recover.
 	shortStopTimeout = time.Second
+	// busyPause is the time between two starts while Cassandra is busy.
+	busyPause = 2 * time.Second
 )
 
 // errRestart ends a run after which the node must start again. That happens when the board was reset,
@@ -47,6 +51,11 @@ func Run(ctx context.Context, configure func() (Config, error), deps Deps, start
 // runOnce starts, serves and closes a node. It returns errRestart if the node must start again.
 func runOnce(ctx context.Context, config Config, deps Deps, state *State, started func(*Node)) error {
 	n, err := Start(ctx, config, deps, state)
+	if cassandra.IsBusy(err) {
+		deps.Log.Warn("Cassandra is busy, so the node tries to start again", "error", err)
+		worker.Sleep(ctx, busyPause)
+		return errRestart
+	}
 	if err != nil {
 		return err
 	}
