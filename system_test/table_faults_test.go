@@ -246,7 +246,12 @@ func (s *site) useWrongSecret() func() {
 func (s *site) useWrongKeyspace() func() {
 	keyspace := cassandratest.NewKeyspace()
 	s.createKeyspace(keyspace)
-	return s.reconfigure(func(n *node) { n.setFlag("--cassandra-keyspace", keyspace) })
+	heal := s.reconfigure(func(n *node) { n.setFlag("--cassandra-keyspace", keyspace) })
+	s.hasOtherBoard.Store(true)
+	return func() {
+		heal()
+		s.hasOtherBoard.Store(false)
+	}
 }
 
 func (s *site) runPreviousRelease() func() {

@@ -204,7 +204,8 @@ func (h *host) checkStoredTimes(j *journals) {
 			continue
 		}
 		plansRun++
-		if lateMs := r.AtMs - h.planDue.UnixMilli(); lateMs < 0 || lateMs > tileWithin.Milliseconds() {
+		latestMs := max(h.planDue.UnixMilli(), h.downUntil.UnixMilli()) + tileWithin.Milliseconds()
+		if lateMs := r.AtMs - h.planDue.UnixMilli(); lateMs < 0 || r.AtMs > latestMs {
 			h.storm.violated("I10", "a plan ran %d ms after the first was due", lateMs)
 		}
 	}

@@ -103,7 +103,8 @@ func (j *judge) watchFault() {
 }
 
 func (j *judge) probeExposure(ctx context.Context, n *node) {
-	if shown := j.exposed(ctx, n); len(shown) > 0 {
+	isOurs := n != j.faulty || !j.hasOtherBoard.Load()
+	if shown := j.exposed(ctx, n); len(shown) > 0 && isOurs {
 		j.exposure.record(time.Now(), "%s showed %s", n.url, strings.Join(shown, " and "))
 	}
 	load.Sleep(ctx, probeEvery)
@@ -120,7 +121,7 @@ func (j *judge) probeStatus(ctx context.Context) {
 		}
 	}
 	for _, f := range report.Faults {
-		if !j.isFaulty(f.Machine) {
+		if !j.isFaulty(f.Machine) && withoutPort(f.Machine) != j.alsoFaulty {
 			j.wrongStatus.record(time.Now(), "the status blamed a healthy machine: %v", f)
 		}
 	}

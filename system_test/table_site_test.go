@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/board"
@@ -38,7 +39,10 @@ type site struct {
 	clockFile string // shifts the clock of faulty
 	witness   *node  // a healthy node, which the host and the operator use
 
-	faultAt time.Time // a fault that needs preparations sets it again
+	faultAt       time.Time   // a fault that needs preparations sets it again
+	downUntil     time.Time   // a fault that stops all nodes sets it; no plan can run before
+	alsoFaulty    string      // the host of a Cassandra node that fails together with the faulty node, or ""
+	hasOtherBoard atomic.Bool // the faulty node serves another keyspace
 
 	// What the operator must learn. A fault that is special changes these.
 	isNamed func(board.ClusterReport) bool

@@ -39,8 +39,9 @@ type fault struct {
 type kinds = []board.FaultKind
 
 var (
-	onlyPlaced = []machine{cassandraNode}
-	onlyPeers  = []machine{cassandraNode, edgeNode}
+	onlyPlaced   = []machine{cassandraNode}
+	onlyPeers    = []machine{cassandraNode, edgeNode}
+	onlyOrdinary = []machine{cassandraNode, edgeNode, jobsNode}
 )
 
 var tableFaults = []fault{
@@ -49,6 +50,7 @@ var tableFaults = []fault{
 	{"slow", (*site).slowDown, kinds{board.FaultSlow, board.FaultUnstable}, nil},
 	{"flapping network", (*site).flapNetwork, kinds{board.FaultUnstable}, nil},
 	{"flapping process", (*site).crashRepeatedly, kinds{board.FaultUnstable}, nil},
+	{"panicking actors", (*site).panicRepeatedly, kinds{board.FaultUnstable}, onlyPeers},
 
 	{"cut from peers", cutFrom((*site).peerAddresses, bothWays), kinds{board.FaultCut}, nil},
 	{"deaf to peers", cutFrom((*site).peerAddresses, inbound), kinds{board.FaultCut}, nil},
@@ -64,6 +66,8 @@ var tableFaults = []fault{
 	{"wrong join", (*site).joinWrongly, kinds{board.FaultCut}, onlyPlaced},
 	{"wrong secret", (*site).useWrongSecret, kinds{board.FaultRefused}, onlyPlaced},
 	{"wrong keyspace", (*site).useWrongKeyspace, kinds{board.FaultRefused}, onlyPeers},
+	{"wrong secret, starts first", startsFirst((*site).useWrongSecret), kinds{board.FaultRefused}, onlyOrdinary},
+	{"wrong keyspace, starts first", startsFirst((*site).useWrongKeyspace), kinds{board.FaultRefused}, onlyOrdinary},
 	{"previous release", (*site).runPreviousRelease, nil, onlyPlaced},
 
 	{"clock ahead", shiftClock(time.Hour), kinds{board.FaultClock}, nil},
@@ -77,6 +81,8 @@ func quickCells() []scenario {
 	cells := []scenario{
 		{name: "no fault", parallel: true, run: runWithoutFault},
 		{name: "no store", parallel: true, run: runWithoutStore},
+		{name: "second cluster", parallel: true, run: runWithSecondCluster},
+		{name: "switch off for 8 s", parallel: true, run: runLongOutage},
 	}
 	for _, f := range tableFaults {
 		for _, m := range []machine{ordinaryNode, jobsNode, edgeNode} {
@@ -101,7 +107,9 @@ func ringCells() (cells []scenario) {
 		run := func(tr *trial) { runCell(startRingSite(tr, m), f) }
 		cells = append(cells, scenario{name: "ring, " + string(m) + ": " + f.name, run: run})
 	}
-	return cells
+	both := fault{inject: (*site).powerOffWithCassandra, named: kinds{board.FaultGone}}
+	run := func(tr *trial) { runCell(startRingSite(tr, ordinaryNode), both) }
+	return append(cells, scenario{name: "ring, node and Cassandra: dead", run: run})
 }
 
 // runCell lets people use a site while one machine has a fault, and checks I1 to I10.

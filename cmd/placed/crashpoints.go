@@ -46,8 +46,16 @@ func (s crashingStore) Commit(ctx context.Context, c *store.Commit) (store.Resul
 }
 
 // crashPoint returns a hook that kills the process, like kill -9, at the point in PLACED_CRASH_AT.
-// The value is "name", or "name:n" for the nth pass. Only test builds have this.
+// The value is "name", or "name:n" for the nth pass. PLACED_PANIC_AT makes the hook panic at every pass instead.
+// Only test builds have this.
 func crashPoint() func(point string) {
+	if name := os.Getenv("PLACED_PANIC_AT"); name != "" {
+		return func(point string) {
+			if point == name {
+				panic(point)
+			}
+		}
+	}
 	name, count, _ := strings.Cut(os.Getenv("PLACED_CRASH_AT"), ":")
 	if name == "" {
 		return nil
