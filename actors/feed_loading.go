@@ -37,6 +37,7 @@ func (a *feedActor) start(wallMs int64) {
 	if a.reloading {
 		a.core.MarkRestarted()
 		a.node.Loading.Restart()
+		a.node.FeedSettingsVersion.Store(0) // outdates the cached board, which would miss removals during the reload
 	}
 	restarts := a.node.Loading.Restarts()
 	a.node.Env.Go(func() { a.loadAllBlocks(restarts) })
@@ -72,6 +73,8 @@ func (a *feedActor) receiveWhileReloading(wallMs int64, message any) {
 	switch m := message.(type) {
 	case feed.BlocksCounted:
 		a.execute(a.core.Receive(wallMs, m))
+	case feed.CountBlocks:
+		m.Reply(a.core.Counts())
 	case feed.GetColour:
 		m.Answered.ColourLookedUp = true // the refusal goes out without the tile's colour
 		a.router.ToSubscriber(m.Subscriber, m.Answered)

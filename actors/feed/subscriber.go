@@ -394,7 +394,7 @@ func (s *Subscriber) eachSession(visit func(*session)) {
 		return
 	}
 	const callsPerLap = 7         // the start moves through all sessions in about this many calls
-	if s.admission.everyMs == 0 { // on a saturated node, going from first to last would mean seconds more of silence
+	if s.admission.everyMs == 0 { // on a saturated node, a new order would make some sessions wait seconds longer
 		s.firstSession = (s.firstSession + n/callsPerLap + 1) % n
 	}
 	for i := range n {

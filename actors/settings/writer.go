@@ -103,7 +103,7 @@ func (w *Writer) commitDone(m CommitDone) {
 // newer version.
 func (w *Writer) versionsRead(m VersionsRead) {
 	if !w.reading {
-		// The writer has taken the answer to a read from before a panic for its own, so it may lack a version.
+		// After a panic, the answer to an older read may have ended the wait. That answer may have lacked a version.
 		isNewer := func(r board.SettingsRecord) bool { return r.Version > w.rules.Version() }
 		w.mustRead = w.mustRead || m.Failed || slices.ContainsFunc(m.Records, isNewer)
 		return

@@ -81,8 +81,8 @@ func (d *Decider) Decide(f *Facts) Condition {
 	return c
 }
 
-// excuseOverload postpones the faults that rest on silence, if the node lacks processor time. The missing messages may
-// then wait in the node's sockets. The node shows nothing new, but keeps its work and its viewers.
+// excuseOverload postpones the faults that missing messages cause, if the node lacks processor time. Those messages
+// may then wait in the node's sockets. The node shows nothing new, but keeps its work and its viewers.
 func (d *Decider) excuseOverload(f *Facts, c Condition) Condition {
 	const fromSilence = CutOff | LostTieBreak | StoreLost | RecordsStale
 	overloaded := d.overloaded.update(f.NowMs, c.HasAny(TimersLate) && c.HasAny(Lagging), HiccupMs)
@@ -126,7 +126,7 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	// A long gap between two decisions means that the process was frozen, while the other members may have gone on.
 	wasFrozen := f.Expected > 0 && f.NowMs-d.lastMs > outOfTouchMs
 	// Stale records stay stale for as long as the store is silent.
-	missesChanges := storeSilent && (storeLost || d.last.HasAny(RecordsStale))
+	missesChanges := storeSilent && (storeLost || d.recordsStale.isActive(d.lastMs))
 	isStuck := lacksSettingsMs >= longGraceMs
 	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || outOfTouch || wasFrozen || isStuck, recordsCatchUpMs)
 	lacksRecords := recordsStale || behind

@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/internal/duty"
@@ -54,9 +55,14 @@ func TestDecide(t *testing.T) {
 		"a node without processor time": {
 			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
 		},
-		"a node that is refused at its start":     {Facts{LockedOut: true}, duty.All &^ duty.Write},
-		"a node that a wrong node refuses":        {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(OtherKey)}, 0},
-		"a wrong key beside a right one":          {Facts{Observed: OtherKey, Peers: rivals(0)}, duty.TakePlayers},
+		"a node that is refused at its start": {Facts{LockedOut: true}, duty.All &^ duty.Write},
+		"a node that a wrong node refuses":    {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(OtherKey)}, 0},
+		"a wrong key beside a right one":      {Facts{Observed: OtherKey | Balanced, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
+		"a peer has adopted the common key":   {Facts{Observed: OtherKey, Peers: rivals(0)}, 0},
+		"a slow node beside spare nodes": {
+			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}, Outsiders: slices.Repeat(rivals(CutOff), 3)},
+			outdated | duty.Own,
+		},
 		"all have another key":                    {Facts{Observed: OtherKey, Peers: rivals(OtherKey)}, 0},
 		"players, and a larger group without any": {Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0},
 		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
@@ -115,6 +121,20 @@ func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 		duties := d.Decide(&f).Duties()
 		if duties.Has(duty.ShowTiles) || duties.SendsViewersAway() != (f.NowMs >= overloadPatienceMs) {
 			t.Fatalf("after %d ms, the node may %v", f.NowMs, duties)
+		}
+	}
+}
+
+// A node may have missed a removal during a freeze. It cannot catch up while the store is down for all.
+func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
+	var d Decider
+	peer := Other{Condition: Reported | NoStore}
+	f := Facts{ClockTrusted: true, TimerLag: always(400), Expected: 2, Peers: []Other{peer, peer}}
+	d.Decide(&f)
+	for f.NowMs = 10_000; f.NowMs < 40_000; f.NowMs += 1000 {
+		f.StoreSilentMs = f.NowMs
+		if d.Decide(&f).Duties().Has(duty.ShowRecords) {
+			t.Fatalf("the node shows its records after %d ms", f.NowMs)
 		}
 	}
 }

@@ -10,15 +10,15 @@ import (
 // groups settles which nodes serve the board if they do not all form one cluster. The network may be split, a node may
 // be configured wrongly, or a second cluster may use the same keyspace.
 //
-// Only one group can know all tiles, and so all removals. The other groups are CutOff. The group with the higher claim
+// Only one group can know all tiles, and so all removals. The other groups are CutOff. The group with the higher rank
 // wins, and then the larger group. All groups read the same roster, and a group that is CutOff is nobody's rival. So
-// some group always serves.
+// the groups of one keyspace never stay CutOff together.
 type groups struct {
 	cutOff hold
 }
 
-// claim ranks a node's right to the board. A group has the highest claim of its nodes.
-func claim(c Condition) int {
+// rank measures a node's right to the board. A group has the highest rank of its nodes.
+func rank(c Condition) int {
 	switch {
 	case c.HasAny(OtherKey): // the node would sign everybody out
 		return 0
@@ -44,9 +44,11 @@ func (g *groups) judge(f *Facts, last Condition) Condition {
 // compareGroups compares the node's group with each rival. A rival is an outsider that may own shards and regions, and
 // whose group shares no node with this group. The group with the lowest address wins a tie.
 func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
-	own, ownClaim := f.Group(), claim(f.Observed)
+	own, ownRank := f.Group(), rank(f.Observed)
 	for _, peer := range f.Peers {
-		ownClaim = max(ownClaim, claim(peer.Condition))
+		if (peer.Condition &^ CutOff).Duties().Has(duty.Own) { // the rivals ignore the other peers too
+			ownRank = max(ownRank, rank(peer.Condition))
+		}
 	}
 	isOwn := func(address string) bool { return slices.Contains(own, address) }
 	for _, rival := range f.Outsiders {
@@ -56,7 +58,7 @@ func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
 		lead := len(rival.Group) - len(own)
 		// Releases up to 0.6.0 compare only sizes. So do nodes without gossip, which are meant to run side by side.
 		if f.InCluster && rival.Condition.HasAny(AnswersClockProbes) {
-			lead = cmp.Or(claim(rival.Condition)-ownClaim, lead)
+			lead = cmp.Or(rank(rival.Condition)-ownRank, lead)
 		}
 		beaten = beaten || lead > 0
 		tied = tied || lead == 0
@@ -67,12 +69,13 @@ func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
 
 // isRefused reports whether the node, and not the others, has the wrong key or keyspace.
 func (f *Facts) isRefused(last Condition) bool {
-	others := slices.Concat(f.Peers, f.Outsiders)
-	if len(others) > 0 { // they share this keyspace, whose stored hash says which key is right
-		hasBoardsKey := func(other Other) bool {
-			return other.Condition.HasAny(AnswersClockProbes) && !other.Condition.HasAny(OtherKey)
+	if len(f.Peers)+len(f.Outsiders) > 0 { // they share this keyspace, whose stored hash says which key is right
+		servesWithBoardsKey := func(other Other) bool {
+			c := other.Condition
+			return c.HasAny(AnswersClockProbes) && !c.HasAny(OtherKey) && c.Duties().Has(duty.TakePlayers)
 		}
-		return f.Observed.HasAny(OtherKey) && slices.ContainsFunc(others, hasBoardsKey)
+		// Peers do not count. A peer may just have made their common key the board's, with --forget-session-key.
+		return f.Observed.HasAny(OtherKey) && slices.ContainsFunc(f.Outsiders, servesWithBoardsKey)
 	}
 	// Nothing says which of two keyspaces is right. A cluster wins against a single node, even while it restarts a node.
 	// Between two single nodes, the node that started later yields.

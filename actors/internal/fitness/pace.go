@@ -129,7 +129,16 @@ func (f *Facts) healthyWithout(findings Condition) (healthy int) {
 }
 
 // isHalf reports whether a number of nodes is at least half of all running nodes, including this node.
-func (f *Facts) isHalf(nodes int) bool { return 2*nodes >= 1+len(f.Peers)+len(f.Outsiders) }
+// It leaves out the outsiders that have yielded, such as spare nodes.
+func (f *Facts) isHalf(nodes int) bool {
+	all := 1 + len(f.Peers)
+	for _, outsider := range f.Outsiders {
+		if !outsider.Condition.HasAny(CutOff) {
+			all++
+		}
+	}
+	return 2*nodes >= all
+}
 
 // Overloaded returns what most nodes of the group wait for, if anything. own is this node's condition.
 func (f *Facts) Overloaded(own Condition) []board.Resource {

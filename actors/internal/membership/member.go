@@ -163,7 +163,7 @@ func (m *Member) AwaitBlocks() {
 			return
 		}
 		missing, _ := m.node.Loading.List()
-		if len(missing) == 0 || m.node.Loading.Restarts() != restarts { // a restarted feed makes its own call
+		if len(missing) == 0 || m.node.Loading.Restarts() != restarts { // a restarted feed calls AwaitBlocks again
 			return
 		}
 		for _, b := range missing {

@@ -22,10 +22,10 @@ const (
 	reasonClockJumped        notReady = "leapt"      // the wall clock jumped ahead and is not trusted yet
 	reasonClockOff           notReady = "clock"      // the clock differs from the other nodes' clocks
 	reasonStoreFailsOnlyHere notReady = "store_here" // the store fails here, but works for other nodes
-	reasonCutOff             notReady = "cut"        // messages do not get through to enough other nodes
+	reasonCutOff             notReady = "cut"        // the other nodes are out of reach, or refuse this node
 	reasonLostTieBreak       notReady = "stranger"   // nodes outside this node's cluster take the players
 	reasonSlow               notReady = "slow"       // the node is much slower than the other nodes
-	reasonUnstable           notReady = "unstable"   // the node keeps losing contact with its peers
+	reasonUnstable           notReady = "unstable"   // the node keeps losing its peers, or panicking
 	reasonDraining           notReady = "draining"   // the node is about to stop
 )
 

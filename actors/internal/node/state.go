@@ -63,8 +63,8 @@ type State struct {
 	rules atomic.Pointer[partition.Rules]
 
 	Saturated   atomic.Bool                        // see query.Reader.Saturated
-	CheckAccess atomic.Pointer[func()]             // see query.Reader.SetAccessCheck; nil until the node has an HTTP server
-	Demand      atomic.Pointer[func() duty.Demand] // see query.Reader.SetDemand; likewise
+	CheckAccess atomic.Pointer[func()]             // see query.Reader.SetAccessCheck; may be nil
+	Demand      atomic.Pointer[func() duty.Demand] // see query.Reader.SetDemand; may be nil
 }
 
 // Rules returns the newest settings that this node has read, in the form that the cores use.

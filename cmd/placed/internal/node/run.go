@@ -52,7 +52,7 @@ func Run(ctx context.Context, configure func() (Config, error), deps Deps, start
 func runOnce(ctx context.Context, config Config, deps Deps, state *State, started func(*Node)) error {
 	n, err := Start(ctx, config, deps, state)
 	if cassandra.IsBusy(err) {
-		deps.Log.Warn("Cassandra is busy, so the node tries to start again", "error", err)
+		deps.Log.Warn("Cassandra is busy or lacks a quorum, so the node tries to start again", "error", err)
 		worker.Sleep(ctx, busyPause)
 		return errRestart
 	}
