@@ -15,6 +15,9 @@ import (
 
 // These faults and scenarios of the table involve several machines, or the order in which they start.
 
+// longOutage is longer than a node may be out of touch, so every node must assume that the fault is its own.
+const longOutage = 8 * time.Second
+
 // startsFirst returns a fault in which all nodes stop, and the wrongly configured node starts before the others.
 func startsFirst(misconfigure func(*site) func()) func(*site) func() {
 	return func(s *site) func() {
@@ -106,5 +109,27 @@ func runWithSecondCluster(tr *trial) {
 	endFault()
 	j.awaitRecovery()
 	s.storm.awaitEveryone()
+	s.finish()
+}
+
+// runLongOutage turns the switch off for longOutage. Afterwards, everybody must place again within ruleAppliesAfter.
+func runLongOutage(tr *trial) {
+	s := startQuickSite(tr, ordinaryNode)
+	startJudge(s)
+	endFault := s.fault("the switch is off")
+	s.network.setSwitch("down")
+	load.Sleep(s.t.Context(), longOutage)
+	s.network.setSwitch("up")
+	endFault()
+	back := time.Now()
+	load.Sleep(s.t.Context(), ruleAppliesAfter)
+	s.checkNewcomer("I9", 0)
+	s.storm.awaitEveryone()
+	wait := s.longestWait(back, time.Now())
+	s.note("After the switch was back, a player waited at most %v.", wait.Round(time.Millisecond))
+	if wait > ruleAppliesAfter {
+		s.storm.violated("I9", "after the switch was back, a player waited %v for a tile", wait)
+	}
+	s.awaitHealthy()
 	s.finish()
 }

@@ -82,6 +82,7 @@ func quickCells() []scenario {
 		{name: "no fault", parallel: true, run: runWithoutFault},
 		{name: "no store", parallel: true, run: runWithoutStore},
 		{name: "second cluster", parallel: true, run: runWithSecondCluster},
+		{name: "switch off for 8 s", parallel: true, run: runLongOutage},
 	}
 	for _, f := range tableFaults {
 		for _, m := range []machine{ordinaryNode, jobsNode, edgeNode} {

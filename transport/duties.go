@@ -19,10 +19,15 @@ import (
 // dutiesCheckEvery is how long a websocket may stay open after the node has lost the right to show tiles.
 const dutiesCheckEvery = time.Second
 
-// checkDuty returns a problem if the node may be too outdated for a public request. On a late node, it first waits.
+// checkDuty returns a problem if the node may be too outdated for a public request. It may wait first.
 func (s *Server) checkDuty(r *http.Request) error {
 	needed := dutyFor(r.URL.Path)
-	if needed == 0 || s.page.HasFile(r.URL.Path) || s.deps.Board.AwaitCurrent(r.Context(), needed) {
+	if needed == 0 || s.page.HasFile(r.URL.Path) {
+		return nil
+	}
+	// On a faulty node, a visitor gets the page at once, and the page does the waiting.
+	skipsWait := r.URL.Path == "/" && s.deps.Board.Duties().SendsViewersAway()
+	if !skipsWait && s.deps.Board.AwaitCurrent(r.Context(), needed) {
 		return nil
 	}
 	duties := s.deps.Board.Duties()

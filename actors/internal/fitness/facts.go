@@ -1,6 +1,10 @@
 package fitness
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/placed-board/placed/internal/duty"
+)
 
 // Facts are what a node knows about itself and the other nodes at one moment.
 type Facts struct {
@@ -63,6 +67,12 @@ func (f *Facts) Group() []string {
 	}
 	slices.Sort(group)
 	return group
+}
+
+// OthersTakePlayers reports whether another node passes the balancer's check. Nodes that refuse this node probably do.
+func (f *Facts) OthersTakePlayers() bool {
+	takesPlayers := func(other Other) bool { return other.Condition.Duties().Has(duty.TakePlayers) }
+	return f.LockedOut || slices.ContainsFunc(f.Peers, takesPlayers) || slices.ContainsFunc(f.Outsiders, takesPlayers)
 }
 
 // anyPeerWithout reports whether some peer has none of the findings.

@@ -34,6 +34,12 @@ func (h *Health) Duties() duty.Set {
 	return d.duties
 }
 
+// OthersServeBetter reports whether this node has left the balancer, and knows of a node that has not.
+func (h *Health) OthersServeBetter() bool {
+	d := h.current()
+	return !d.duties.Has(duty.TakePlayers) && d.facts.OthersTakePlayers()
+}
+
 // MayPlan reports whether this node may carry out planned changes of the settings. The caller must first read the time
 // with GuardedClock.Now, so that the answer takes any jump up to that reading into account.
 func (h *Health) MayPlan() bool { return h.current().duties.Has(duty.Plan) }

@@ -8,25 +8,33 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 )
 
-// AwaitCurrent checks every currentPollEvery, and gives up after currentWaitMax. That wait is longer than a late node
-// needs to regain its duties, once the store answers again.
+// AwaitCurrent doubles its pause from currentPauseMin to currentPauseMax, so that a waiting crowd costs little. It gives
+// up after currentWaitMax, which is longer than a late node needs to catch up.
 const (
-	currentPollEvery = 20 * time.Millisecond
-	currentWaitMax   = 5 * time.Second
+	currentPauseMin = 20 * time.Millisecond
+	currentPauseMax = 500 * time.Millisecond
+	currentWaitMax  = 5 * time.Second
 )
 
 // AwaitCurrent waits until the node has the needed duties, and the newest settings that it has heard of. Those settings
-// may make the board private. It returns false if the wait takes too long, or ctx ends. If a fault has cost the node
-// the duties, it returns false at once, because another node can serve the caller.
+// may make the board private. It returns false if the wait takes too long, or ctx ends.
+//
+// It returns false at once if another node would serve the caller. Otherwise waiting is quicker for the caller, because
+// a client doubles its pause after each refusal.
 func (r *Reader) AwaitCurrent(ctx context.Context, needed duty.Set) bool {
-	for waited := time.Duration(0); ; waited += currentPollEvery {
-		duties := r.health.Duties()
-		if duties.Has(needed) && !r.peers.HaveNewerSettings() {
+	var waited time.Duration
+	for {
+		hasDuties := r.health.Duties().Has(needed)
+		if hasDuties && !r.peers.HaveNewerSettings() {
 			return true
 		}
-		faulty := !duties.Has(needed) && !duties.Has(duty.TakePlayers)
-		if faulty || waited >= currentWaitMax || !worker.Sleep(ctx, currentPollEvery) {
+		if !hasDuties && r.health.OthersServeBetter() {
 			return false
 		}
+		pause := min(max(waited, currentPauseMin), currentPauseMax, currentWaitMax-waited)
+		if pause == 0 || !worker.Sleep(ctx, pause) {
+			return false
+		}
+		waited += pause
 	}
 }
