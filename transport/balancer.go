@@ -45,8 +45,8 @@ func (h *health) answerBalancer(w http.ResponseWriter, r *http.Request, readines
 func (s *Server) demand() duty.Demand {
 	reserve := s.cfg.SessionsMax / 100 // for those who arrive before the balancer's next check
 	return duty.Demand{
-		Balanced: s.health.balancer.isRegular(time.Now()),
-		Full:     s.sessions.Count() >= s.cfg.SessionsMax-reserve,
+		BehindBalancer: s.health.balancer.isRegular(time.Now()),
+		Full:           s.sessions.Count() >= s.cfg.SessionsMax-reserve,
 	}
 }
 

@@ -50,6 +50,6 @@ func (s Set) String() string {
 
 // Demand is what a node's HTTP server knows about the players who come to it.
 type Demand struct {
-	Balanced bool // a load balancer checks the node regularly
-	Full     bool // the node has nearly as many websockets as it allows
+	BehindBalancer bool // a load balancer checks the node regularly
+	Full           bool // the node has nearly as many websockets as it allows
 }

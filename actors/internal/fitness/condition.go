@@ -68,16 +68,17 @@ const (
 
 	// Releases up to 0.6.0 ignore the findings from here on.
 
-	// AnswersClockProbes is set in every condition that Decide returns.
-	AnswersClockProbes
-	TimersLate  // a symptom: at least one timer has fired late recently
-	StoreLate   // a symptom: at least one call to the store was slow recently
-	Behind      // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
-	Balanced    // a load balancer checks the node regularly
-	HasPlayers  // the node has websockets
-	OtherKey    // the node's session key is not the board's; no fault if all nodes have that key
-	Full        // the node has nearly as many websockets as it allows
-	Overflowing // the node is Full, and a peer has room
+	// ReportedV2 is set in every condition that Decide returns. It distinguishes this release from 0.6.0, which neither
+	// answers clock probes nor ranks groups.
+	ReportedV2
+	TimersLate     // a symptom: at least one timer has fired late recently
+	StoreLate      // a symptom: at least one call to the store was slow recently
+	Behind         // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
+	BehindBalancer // a load balancer checks the node regularly
+	HasPlayers     // the node has websockets
+	OtherKey       // the node's session key is not the board's; no fault if all nodes have that key
+	Full           // the node has nearly as many websockets as it allows
+	Overflowing    // the node is Full, and a peer has room
 )
 
 // consequence says what a finding costs, and what operators read about it. docs/cluster.md has the same table of faults.

@@ -65,7 +65,7 @@ func (d *Decider) Decide(f *Facts) Condition {
 	if d.last == 0 {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
-	c := Reported | AnswersClockProbes | f.Observed | ClockJumped.If(!f.ClockTrusted)
+	c := Reported | ReportedV2 | f.Observed | ClockJumped.If(!f.ClockTrusted)
 	c |= Overflowing.If(c.HasAny(Full) && f.hasRoomElsewhere())
 	noStore := f.WritesFail || f.StoreSilentMs > storeSilentMs
 	// One answer among many timeouts must not convince the peers that the store works for this node.
@@ -173,7 +173,7 @@ func (w *settingsWait) update(f *Facts) int64 {
 func (f *Facts) hasRoomElsewhere() bool {
 	return slices.ContainsFunc(f.Peers, func(peer Other) bool {
 		c := peer.Condition
-		isReachable := c.HasAny(Balanced) || !f.Observed.HasAny(Balanced)
+		isReachable := c.HasAny(BehindBalancer) || !f.Observed.HasAny(BehindBalancer)
 		return isReachable && !c.HasAny(Full) && c.Duties().Has(duty.TakePlayers)
 	})
 }

@@ -18,7 +18,7 @@ func TestDecide(t *testing.T) {
 		return Other{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
 	}
 	rivals := func(c Condition) []Other {
-		return []Other{{Address: "a", Condition: Reported | AnswersClockProbes | c, Group: []string{"a", "b"}}}
+		return []Other{{Address: "a", Condition: Reported | ReportedV2 | c, Group: []string{"a", "b"}}}
 	}
 	for name, c := range map[string]struct {
 		facts Facts
@@ -57,7 +57,7 @@ func TestDecide(t *testing.T) {
 		},
 		"a node that is refused at its start": {Facts{LockedOut: true}, duty.All &^ duty.Write},
 		"a node that a wrong node refuses":    {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(OtherKey)}, 0},
-		"a wrong key beside a right one":      {Facts{Observed: OtherKey | Balanced, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
+		"a wrong key beside a right one":      {Facts{Observed: OtherKey | BehindBalancer, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
 		"a peer has adopted the common key":   {Facts{Observed: OtherKey, Peers: rivals(0)}, 0},
 		"a slow node beside spare nodes": {
 			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}, Outsiders: slices.Repeat(rivals(CutOff), 3)},
@@ -68,7 +68,7 @@ func TestDecide(t *testing.T) {
 		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
 		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
 		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
-		"only a node without a balancer has room": {Facts{Observed: Full | Balanced, Peers: rivals(0)}, 0},
+		"only a node without a balancer has room": {Facts{Observed: Full | BehindBalancer, Peers: rivals(0)}, 0},
 		"a late node misses its late peers": {
 			Facts{TimerLag: always(400), Outsiders: rivals(Lagging | TimersLate)}, duty.ShowTiles | duty.ShowRecords,
 		},

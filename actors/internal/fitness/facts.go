@@ -13,7 +13,7 @@ type Facts struct {
 	InCluster bool      // the node gossips, though it may have no peers at the moment
 	Edge      bool      // the node owns nothing, and uses the store of a sole owner
 	SoleOwner bool      // the node has edges and the embedded store, so no other node can take over
-	Observed  Condition // the findings that need no judgement: the stages, Balanced, HasPlayers, Full and OtherKey
+	Observed  Condition // the findings that need no judgement, such as Loading and HasPlayers
 
 	StoreSilentMs int64  // the time since the store last answered the probe, a call that the node makes every second
 	StoreLatency  Delays // the duration of the probe, including the wait for the processor

@@ -22,7 +22,7 @@ func rank(c Condition) int {
 	switch {
 	case c.HasAny(OtherKey): // the node would sign everybody out
 		return 0
-	case c.HasAny(Balanced): // a balancer can send the other groups' players here
+	case c.HasAny(BehindBalancer): // a balancer can send the other groups' players here
 		return 3
 	case c.HasAny(HasPlayers):
 		return 2
@@ -57,7 +57,7 @@ func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
 		}
 		lead := len(rival.Group) - len(own)
 		// Releases up to 0.6.0 compare only sizes. So do nodes without gossip, which are meant to run side by side.
-		if f.InCluster && rival.Condition.HasAny(AnswersClockProbes) {
+		if f.InCluster && rival.Condition.HasAny(ReportedV2) {
 			lead = cmp.Or(rank(rival.Condition)-ownRank, lead)
 		}
 		beaten = beaten || lead > 0
@@ -72,7 +72,7 @@ func (f *Facts) isRefused(last Condition) bool {
 	if len(f.Peers)+len(f.Outsiders) > 0 { // they share this keyspace, whose stored hash says which key is right
 		servesWithBoardsKey := func(other Other) bool {
 			c := other.Condition
-			return c.HasAny(AnswersClockProbes) && !c.HasAny(OtherKey) && c.Duties().Has(duty.TakePlayers)
+			return c.HasAny(ReportedV2) && !c.HasAny(OtherKey) && c.Duties().Has(duty.TakePlayers)
 		}
 		// Peers do not count. A peer may just have made their common key the board's, with --forget-session-key.
 		return f.Observed.HasAny(OtherKey) && slices.ContainsFunc(f.Outsiders, servesWithBoardsKey)

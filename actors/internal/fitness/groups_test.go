@@ -41,7 +41,7 @@ func (n *playedNode) decide(r *rand.Rand, nowMs int64, all []*playedNode) {
 	}
 	ageMs := nowMs - n.startedMs
 	f := Facts{NowMs: nowMs, Address: n.address, InCluster: true, ClockTrusted: true, StoreLatency: noisy()}
-	f.Observed = Joining.If(ageMs < 2000) | Balanced.If(n.balanced && ageMs > 5000) | OtherKey.If(n.otherKey) |
+	f.Observed = Joining.If(ageMs < 2000) | BehindBalancer.If(n.balanced && ageMs > 5000) | OtherKey.If(n.otherKey) |
 		HasPlayers.If(len(n.said) > 0 && n.serves() && (n.balanced || r.IntN(4) == 0)) // an operator tries a spare node
 	for _, other := range all {
 		if other == n || !other.running || len(other.said) == 0 {

@@ -112,7 +112,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.OtherKey.If(n.OtherKey)
 	if readDemand := n.Demand.Load(); readDemand != nil {
 		demand := (*readDemand)()
-		f.Observed |= fitness.Balanced.If(demand.Balanced) | fitness.Full.If(demand.Full)
+		f.Observed |= fitness.BehindBalancer.If(demand.BehindBalancer) | fitness.Full.If(demand.Full)
 	}
 	if n.Network != nil {
 		h.peers.addFacts(&f)

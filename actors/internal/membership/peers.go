@@ -71,7 +71,7 @@ func (p *PeerStatus) SkewMs(wallMs, monoMs int64) int64 { return p.clock.skewMs(
 func (p *PeerStatus) ClockMeasured() bool { return p.clock.measured }
 
 func (p *PeerStatus) answersProbes() bool {
-	return fitness.Condition(p.Condition).HasAny(fitness.AnswersClockProbes)
+	return fitness.Condition(p.Condition).HasAny(fitness.ReportedV2)
 }
 
 // record stores the status of a node, and reports whether that node is new.
