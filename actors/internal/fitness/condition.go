@@ -86,10 +86,8 @@ type consequence struct {
 	finding Condition
 	lost    duty.Set
 	kind    board.FaultKind // "" if the finding is no fault
-	// label is the label of the metric placed_not_ready, or "" if the node stays ready. Package membership adds the labels
-	// of the clock, which an edge lacks.
-	label  string
-	detail string // continues a sentence whose subject is the node
+	label   string          // of the metric placed_not_ready; "" if the node stays ready
+	detail  string          // continues a sentence whose subject is the node
 }
 
 // consequences has a row for each finding that costs a duty.
@@ -133,8 +131,12 @@ var consequences = []consequence{
 	{finding: Behind, lost: duty.ShowRecords},
 	{finding: TilesStale, lost: duty.ShowTiles},
 	{
-		ClockOff, duty.Own | duty.Plan, board.FaultClock, "",
-		"has a clock that differs from the others, or has just jumped: check its time service",
+		ClockJumped, duty.Plan, board.FaultClock, "leapt",
+		"has a clock that leapt ahead, and is not trusted yet: check its time service",
+	},
+	{
+		ClockOff, duty.Own | duty.Plan, board.FaultClock, "clock",
+		"has a clock that differs from the others: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
 	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewcomers},
@@ -142,7 +144,6 @@ var consequences = []consequence{
 		ClockLeads, duty.Plan, board.FaultClock, "",
 		"has a clock that is ahead of the only other node: check the time service on both",
 	},
-	{finding: ClockJumped, lost: duty.Plan},
 }
 
 // HasAny reports whether the condition has one of the given findings.

@@ -7,50 +7,32 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/fitness"
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
 
-// notReady is a reason why a node is not ready. It is also a label value of placed_not_ready.
-type notReady string
-
+// These are the label values of placed_not_ready that name no fault. Package fitness has those of the faults.
 const (
-	reasonBlocksLoading      notReady = "blocks"     // blocks are loading
-	reasonShardsLoading      notReady = "shards"     // shards are loading
-	reasonStoreFails         notReady = "store"      // the store fails or cannot be reached
-	reasonDiskFull           notReady = "space"      // the store's disk is nearly full
-	reasonClockJumped        notReady = "leapt"      // the wall clock jumped ahead and is not trusted yet
-	reasonClockOff           notReady = "clock"      // the clock differs from the other nodes' clocks
-	reasonStoreFailsOnlyHere notReady = "store_here" // the store fails here, but works for other nodes
-	reasonCutOff             notReady = "cut"        // the other nodes are out of reach, or refuse this node
-	reasonLostTieBreak       notReady = "stranger"   // nodes outside this node's cluster take the players
-	reasonSlow               notReady = "slow"       // the node is much slower than the other nodes
-	reasonUnstable           notReady = "unstable"   // the node keeps losing its peers, or panicking
-	reasonDraining           notReady = "draining"   // the node is about to stop
+	reasonBlocksLoading = "blocks"   // blocks are loading
+	reasonShardsLoading = "shards"   // shards are loading
+	reasonStoreFails    = "store"    // the store fails or cannot be reached
+	reasonDiskFull      = "space"    // the store's disk is nearly full
+	reasonDraining      = "draining" // the node is about to stop
 )
 
-// notReadyReasons lists every reason.
-var notReadyReasons = []notReady{
-	reasonBlocksLoading, reasonShardsLoading, reasonStoreFails, reasonDiskFull, reasonClockJumped,
-	reasonClockOff, reasonStoreFailsOnlyHere, reasonCutOff, reasonLostTieBreak, reasonSlow, reasonUnstable,
-	reasonDraining,
-}
-
-// Readiness reports whether the node is ready for placements, and if not, why. The constants of notReady are the
-// possible reasons.
+// Readiness reports whether the node is ready for placements, and if not, why.
 //
 // This is the answer of the plain /readyz. A load balancer's check uses duty.TakePlayers instead, which more findings
 // affect, such as Crashing.
 func (h *Health) Readiness() board.Readiness {
 	r := board.Readiness{Reasons: []string{}}
-	h.eachNotReady(func(_ notReady, text string) { r.Reasons = append(r.Reasons, text) })
+	h.eachNotReady(func(_, text string) { r.Reasons = append(r.Reasons, text) })
 	r.Ready = len(r.Reasons) == 0
 	return r
 }
 
 // eachNotReady calls visit with each reason why the node is not ready, and a sentence for operators.
-func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
-	report := func(reason notReady, format string, a ...any) { visit(reason, fmt.Sprintf(format, a...)) }
+func (h *Health) eachNotReady(visit func(reason, text string)) {
+	report := func(reason, format string, a ...any) { visit(reason, fmt.Sprintf(format, a...)) }
 	loadingBlocks := h.node.Loading.Count()
 	health := h.storeHealth()
 	loadingShards := 0
@@ -68,29 +50,23 @@ func (h *Health) eachNotReady(visit func(reason notReady, text string)) {
 	if h.node.Draining.Load() {
 		report(reasonDraining, "draining")
 	}
-	_, trusted := h.node.Clock.Now()
+	h.node.Clock.Now() // makes the clock notice a jump, so that current decides again
 	condition := h.current().condition
-	condition.EachNotReady(func(label, text string) { visit(notReady(label), text) })
 	if h.node.Role == node.RoleEdge {
-		// An edge stays ready without its owner's store. Otherwise a load balancer would drop all edges at once.
+		// An edge stays ready whatever happens to its owner's store or clock. Otherwise a load balancer would drop all
+		// edges at once.
+		condition &^= fitness.ClockJumped | fitness.ClockOff
+		condition.EachNotReady(visit)
 		return
 	}
+	if condition.HasAny(fitness.ClockJumped) {
+		condition &^= fitness.ClockOff // name only the cause
+	}
+	condition.EachNotReady(visit)
 	if health.Err != nil {
 		report(reasonStoreFails, "store: %v", health.Err)
 	} else if health.LowSpace {
 		report(reasonDiskFull, "store: only %d MiB are free: new placements are refused", health.FreeBytes>>20)
-	}
-	clockWrong := condition.HasAny(fitness.ClockOff)
-	switch {
-	case !trusted && clockWrong:
-		report(reasonClockJumped,
-			"clock: the wall clock leapt ahead and is not trusted yet: this node owns nothing until then")
-	case !trusted:
-		report(reasonClockJumped, "clock: the wall clock leapt ahead and is not trusted yet")
-	case clockWrong:
-		report(reasonClockOff,
-			"clock: more than %d ms from the other nodes' clocks: this node owns nothing until that is fixed",
-			user.MaxClockSkewMs)
 	}
 }
 
@@ -110,14 +86,15 @@ func (h *Health) Describe(descs chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (h *Health) Collect(metrics chan<- prometheus.Metric) {
-	reasons := map[notReady]float64{}
-	h.eachNotReady(func(reason notReady, _ string) { reasons[reason] = 1 })
-	ready := 1.0
-	if len(reasons) > 0 {
-		ready = 0
+	reasons := map[string]float64{
+		reasonBlocksLoading: 0, reasonShardsLoading: 0, reasonStoreFails: 0, reasonDiskFull: 0, reasonDraining: 0,
 	}
+	const allFindings = ^fitness.Condition(0)
+	allFindings.EachNotReady(func(reason, _ string) { reasons[reason] = 0 })
+	ready := 1.0
+	h.eachNotReady(func(reason, _ string) { reasons[reason], ready = 1, 0 })
 	metrics <- prometheus.MustNewConstMetric(readyMetric, prometheus.GaugeValue, ready)
-	for _, reason := range notReadyReasons {
-		metrics <- prometheus.MustNewConstMetric(notReadyMetric, prometheus.GaugeValue, reasons[reason], string(reason))
+	for reason, value := range reasons {
+		metrics <- prometheus.MustNewConstMetric(notReadyMetric, prometheus.GaugeValue, value, reason)
 	}
 }
