@@ -25,8 +25,8 @@ type admissionQueue struct {
 
 // subscribeOrWait answers a subscription, unless it is the first of its session and the node is saturated.
 func (s *Subscriber) subscribeOrWait(wallMs int64, sess *session, m *wire.Subscribe) {
-	if s.admission.everyMs > 0 && sess.state == sessionIdle && sess.waitingSubscribe == nil {
-		sess.waitingSubscribe = m
+	if s.admission.everyMs > 0 && sess.state == sessionIdle && !sess.hasWaited {
+		sess.waitingSubscribe, sess.hasWaited = m, true
 		s.admission.sessions = append(s.admission.sessions, sess)
 		return
 	}

@@ -58,3 +58,21 @@ func TestSaturatedNodeAnswersSubscriptionsInTurn(t *testing.T) {
 	subscribe(4) // the node is no longer saturated
 	onlyMessage[*wire.Base](t, newcomer.take(t))
 }
+
+// A session stays idle after an invalid subscription. It must not take more and more places in the queue.
+func TestInvalidSubscriptionsDoNotDelayOtherViewers(t *testing.T) {
+	f := newSubscriberFixture(t)
+	saturated := SubscriberTick{SubscribeEveryMs: SubscriberTickMs}
+	f.toSubscriber(saturated)
+	f.open(1, "")
+	var tooLarge wire.Subscribe
+	tooLarge.Chunks.Cols, tooLarge.Chunks.Rows = wire.SubscribeChunksMax, 2
+	for range 21 {
+		f.toSubscriber(FromClient{Session: 1, Message: &tooLarge})
+	}
+	viewer := f.open(2, "")
+	viewer.take(t)
+	f.toSubscriber(FromClient{Session: 2, Message: &wire.Subscribe{Whole: true}})
+	f.toSubscriber(saturated)
+	onlyMessage[*wire.Base](t, viewer.take(t))
+}

@@ -35,6 +35,7 @@ type session struct {
 	backlogPosition int                      // index of the session's next update in Subscriber.backlog
 
 	waitingSubscribe *wire.Subscribe // the first subscription while it is in the admissionQueue, or nil
+	hasWaited        bool            // the session has been in the admissionQueue
 	registration     registration
 	newcomer         *newcomer // nil unless the newcomers' wait may affect the session's user
 }
