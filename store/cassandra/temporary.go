@@ -15,20 +15,18 @@ var temporaryCodes = []int{
 	gocql.ErrCodeReadTimeout, gocql.ErrCodeWriteTimeout, gocql.ErrCodeCASWriteUnknown,
 }
 
-// noAnswerErrors mean that Cassandra has not answered.
-var noAnswerErrors = []error{
-	errNoSession, io.EOF, io.ErrUnexpectedEOF, gocql.ErrTimeoutNoResponse, gocql.ErrNoStreams,
+// unreachableErrors mean that the driver has no working connection to Cassandra.
+var unreachableErrors = []error{
+	errNoSession, io.EOF, io.ErrUnexpectedEOF,
 	gocql.ErrConnectionClosed, gocql.ErrNoConnections, gocql.ErrNoConnectionsStarted,
 }
 
 // IsTemporary reports whether Open or a read has failed because Cassandra was unreachable, busy or without a quorum.
 // It is false for a missing permission, a missing table and damaged data.
 func IsTemporary(err error) bool {
-	if answer, answered := errors.AsType[gocql.RequestError](err); answered {
-		return slices.Contains(temporaryCodes, answer.Code())
-	}
 	_, isNetwork := errors.AsType[net.Error](err)
-	return isNetwork || slices.ContainsFunc(noAnswerErrors, func(target error) bool { return errors.Is(err, target) })
+	isUnreachable := slices.ContainsFunc(unreachableErrors, func(target error) bool { return errors.Is(err, target) })
+	return isNetwork || isUnreachable || IsBusy(err)
 }
 
 // IsBusy reports whether Cassandra has accepted the connection, but has not carried out a request in time, or lacks a

@@ -36,3 +36,20 @@ func TestIsTemporary(t *testing.T) {
 		}
 	}
 }
+
+// A node waits for a busy Cassandra for ever. With a wrong address or password, it must exit and say so.
+func TestIsBusy(t *testing.T) {
+	for err, want := range map[error]bool{
+		codeError(gocql.ErrCodeUnavailable):  true,
+		codeError(gocql.ErrCodeWriteTimeout): true,
+		gocql.ErrTimeoutNoResponse:           true,
+		errNoSession:                         false,
+		codeError(gocql.ErrCodeCredentials):  false,
+		codeError(gocql.ErrCodeUnauthorized): false,
+		codeError(gocql.ErrCodeInvalid):      false,
+	} {
+		if got := IsBusy(oneLineError{err}); got != want {
+			t.Errorf("%v: got %t, want %t", err, got, want)
+		}
+	}
+}
