@@ -53,12 +53,15 @@ func (a *feedActor) loadAllBlocks(restarts int) {
 		}
 		blocks, ok = a.store.ListBlocks()
 	}
-	if restarts > 0 { // at the node's start, loadBoard and startTimers take these two steps
+	isRestart := restarts > 0 // at the node's start, loadBoard sets the blocks, and startTimers awaits them
+	if isRestart {
 		a.node.Loading.Set(restarts, blocks)
-		defer a.member.AwaitBlocks()
 	}
 	for _, b := range blocks {
 		a.router.ToBlock(b, region.EnsureLoaded{Block: b})
+	}
+	if isRestart {
+		a.member.AwaitBlocks()
 	}
 }
 
@@ -74,7 +77,7 @@ func (a *feedActor) receiveWhileReloading(wallMs int64, message any) {
 	case feed.BlocksCounted:
 		a.execute(a.core.Receive(wallMs, m))
 	case feed.CountBlocks:
-		m.Reply(a.core.Counts())
+		a.execute(a.core.Receive(wallMs, m))
 	case feed.GetColour:
 		m.Answered.ColourLookedUp = true // the refusal goes out without the tile's colour
 		a.router.ToSubscriber(m.Subscriber, m.Answered)
