@@ -185,7 +185,7 @@ func (a *regionActor) execute(ctx actor.Context, effects []region.Effect) {
 			a.store.CheckHead(self, e.Block, e.Generation)
 		case region.TakeSlot:
 			a.slotsRequested++
-			a.store.TakeSlot(store.Block(e.Block), func() { env.Send(self, region.SlotGranted(e)) })
+			a.store.TakeSlot(func() { env.Send(self, region.SlotGranted(e)) })
 		case region.DropSlot:
 			a.holdsSlot = false
 			a.store.ReleaseSlot()

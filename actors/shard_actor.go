@@ -187,7 +187,7 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.ReadRow:
 			a.readRow(ctx, e)
 		case user.TakeShardSlot:
-			a.store.TakeSlot(store.Shard(a.index), func() { env.Send(self, user.ShardSlotGranted{}) })
+			a.store.TakeSlot(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:
 			a.holdsSlot = false
 			a.store.ReleaseSlot()

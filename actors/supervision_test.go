@@ -11,7 +11,6 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -61,7 +60,7 @@ func TestAPanicWhileSealingReleasesTheSlot(t *testing.T) {
 	}
 	withNode(t, mem.New(), panicInShard, func(n *testNode) {
 		for range n.node.Store.Capabilities().Slots - 1 { // leaves one slot
-			n.store.TakeSlot(store.Shard(0), func() {})
+			n.store.TakeSlot(func() {})
 		}
 		synctest.Wait()
 		n.node.Env = panickingEnv{n.node.Env, &regionArmed} // only regions, which start later, use it

@@ -44,7 +44,6 @@ type Calls struct {
 	rowReads     *semaphore // limits concurrent reads of rows for user actors
 	sessionReads *semaphore // limits concurrent reads of rows for new sessions
 	sessionQueue sessionQueue
-	linger       linger
 	planning     plannerCache
 }
 
@@ -62,7 +61,6 @@ func New(n *node.State, crash func(point string)) *Calls {
 		blockCalls:   newSemaphore(blockCallsMax),
 		rowReads:     newSemaphore(rowReadsMax),
 		sessionReads: newSemaphore(sessionReads),
-		linger:       linger{untilMs: map[store.Partition]int64{}},
 	}
 }
 
@@ -70,14 +68,7 @@ func New(n *node.State, crash func(point string)) *Calls {
 // The caller must use the slot with Commit, or return it with ReleaseSlot.
 //
 // An idle node grants the slot at once. Under load, placements collect during the wait, and share one commit.
-func (s *Calls) TakeSlot(p store.Partition, grant func()) {
-	lingerMs := s.linger.waitMs(p, s.node.MonoMs())
-	if lingerMs == 0 || !s.node.Self.Shared {
-		s.slots.take(grant)
-		return
-	}
-	s.node.Env.After(time.Duration(lingerMs)*time.Millisecond, func() { s.slots.take(grant) })
-}
+func (s *Calls) TakeSlot(grant func()) { s.slots.take(grant) }
 
 // ReleaseSlot returns a slot that was not used.
 func (s *Calls) ReleaseSlot() { s.slots.release() }
@@ -96,13 +87,7 @@ func (s *Calls) Slots() Usage { return s.slots.usage() }
 // The caller must hold a slot, except for a commit of the settings, which needs none.
 func (s *Calls) Commit(c *store.Commit, done func(store.Result)) {
 	s.node.Env.Go(func() {
-		startMs := s.node.MonoMs()
 		result, ok := s.commitUntilKnown(c)
-		limitMs := int64(lingerMsMax)
-		if s.node.Saturated.Load() {
-			limitMs = saturatedLingerMsMax
-		}
-		s.linger.record(c.Partition, startMs, s.node.MonoMs(), limitMs)
 		if c.Partition.Class != store.ClassSettings { // settings take no slot
 			s.slots.release()
 		}
