@@ -29,7 +29,9 @@ func (a *Answers) stripe(id wire.SessionID) *answerStripe { return &a[id%wire.Se
 const (
 	// stripeWaitingMax is how many sessions of a stripe may wait, which makes about 2,000 for the node.
 	stripeWaitingMax = 32
-	// A session that has waited for promptAnswerMs may send no other placement.
+	// A session may send another placement before its answer, but only within promptAnswerMs, and while fewer than
+	// stripeQuietMax sessions of its stripe wait.
+	stripeQuietMax = 8
 	promptAnswerMs = 50
 	// After answerLostMs, a placement no longer counts against these limits, because its answer may be lost.
 	answerLostMs = 5000
@@ -43,7 +45,8 @@ func (a *Answers) HasRoom(monoMs int64, id wire.SessionID, nonce uint64) bool {
 	defer s.mu.Unlock()
 	if earlier, found := s.waiting[id]; found {
 		waitedMs := monoMs - earlier.sinceMs
-		return earlier.nonce == nonce || waitedMs < promptAnswerMs || waitedMs >= answerLostMs
+		isQuiet := waitedMs < promptAnswerMs && len(s.waiting) < stripeQuietMax
+		return earlier.nonce == nonce || isQuiet || waitedMs >= answerLostMs
 	}
 	recent := 0
 	for _, placement := range s.waiting {

@@ -41,6 +41,9 @@ func TestRoomForPlacements(t *testing.T) {
 			t.Fatalf("no room for session %d", i)
 		}
 		a.Expect(0, (i+1)*step, 1)
+		if got := a.HasRoom(0, step, 2); got != (i+1 < stripeQuietMax) {
+			t.Errorf("while %d sessions wait, there is room for two placements at once: %v", i+1, got)
+		}
 	}
 	if a.HasRoom(1000, 0, 1) || a.HasRoom(1000, step, 2) {
 		t.Error("there is room for one more session, or for a session's second placement")
