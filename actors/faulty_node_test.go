@@ -329,3 +329,39 @@ func TestWrongClockChangesNothing(t *testing.T) {
 		})
 	}
 }
+
+// A refused client doubles its pause. So a node refuses at once only if the client's next attempt can succeed elsewhere.
+func TestRequestsWaitUnlessAnotherNodeServes(t *testing.T) {
+	onThreeMachines(t, func(t *testing.T, all *machines) {
+		request := func() (served bool, took time.Duration) {
+			began := time.Now()
+			served = all.c.node.AwaitCurrent(t.Context(), duty.ShowTiles)
+			return served, time.Since(began)
+		}
+		all.c.setCut(true)
+		<-time.After(noticeWithin)
+		if served, took := request(); served || took > 0 {
+			t.Errorf("beside two serving nodes: served = %v after %v", served, took)
+		}
+		all.c.setCut(false)
+		all.wantHealthyAfter(time.Minute)
+
+		var repairs []func()
+		for _, m := range []*machine{all.a, all.b, all.c} { // the switch fails
+			repairs = append(repairs, m.loseStore(), func() { m.setCut(false) })
+			m.setCut(true)
+		}
+		<-time.After(noticeWithin)
+		if served, took := request(); served || took == 0 {
+			t.Errorf("during the outage: served = %v after %v", served, took)
+		}
+		for _, repair := range repairs {
+			repair()
+		}
+		<-time.After(5 * time.Second) // the nodes are still catching up
+		if served, took := request(); !served || took == 0 {
+			t.Errorf("after the outage: served = %v after %v", served, took)
+		}
+		all.wantHealthyAfter(10 * time.Second)
+	})
+}

@@ -26,7 +26,7 @@ func (s *Server) checkDuty(r *http.Request) error {
 		return nil
 	}
 	// On a faulty node, a visitor gets the page at once, and the page does the waiting.
-	skipsWait := r.URL.Path == "/" && s.deps.Board.Duties().SendsViewersAway()
+	skipsWait := r.URL.Path == "/" && s.deps.Board.Duties()&(needed|duty.TakePlayers) == 0
 	if !skipsWait && s.deps.Board.AwaitCurrent(r.Context(), needed) {
 		return nil
 	}

@@ -132,11 +132,10 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	lacksRecords := recordsStale || behind
 
 	// Tiles come from the peers, so a node with stale records may still show a public board. A private board needs
-	// current records, which say who may see it. The peers know of any change of the settings if one of them has current
-	// records, or if no other node runs. Just after a freeze, their statuses may be outdated, and confirm nothing.
-	hearsAll := len(f.Peers) > 0 && f.Missing == 0 && len(f.Outsiders) == 0 && !storeSilent
-	peersKnow := !wasFrozen && (hearsAll || f.anyPeerWithout(RecordsStale|Behind))
-	confirmedPublic := !f.Private && peersKnow && !f.lacksSettings()
+	// current records, which say who may see it. The board is known to be public if this node's settings say so,
+	// no peer has newer settings, and some peer has current records. Just after a freeze, the peers' statuses may be
+	// outdated, so they confirm nothing.
+	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|Behind)
 	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
 
 	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, or until the records are current.

@@ -34,7 +34,7 @@ func (h *Health) Duties() duty.Set {
 	return d.duties
 }
 
-// OthersServeBetter reports whether this node has left the balancer, and knows of a node that has not.
+// OthersServeBetter reports whether this node fails the balancer's check, while another node passes it.
 func (h *Health) OthersServeBetter() bool {
 	d := h.current()
 	return !d.duties.Has(duty.TakePlayers) && d.facts.OthersTakePlayers()

@@ -19,8 +19,8 @@ const (
 // AwaitCurrent waits until the node has the needed duties, and the newest settings that it has heard of. Those settings
 // may make the board private. It returns false if the wait takes too long, or ctx ends.
 //
-// It returns false at once if another node would serve the caller. Otherwise waiting is quicker for the caller, because
-// a client doubles its pause after each refusal.
+// A faulty node returns false at once if it knows of a node that would serve the caller. Otherwise waiting is quicker
+// for the caller, because a client doubles its pause after each refusal.
 func (r *Reader) AwaitCurrent(ctx context.Context, needed duty.Set) bool {
 	var waited time.Duration
 	for {
