@@ -28,7 +28,7 @@ func TestWrongClockOwnsNothing(t *testing.T) {
 		}
 		wantWrongClock := func(m *member, want bool) {
 			t.Helper()
-			reported := slices.ContainsFunc(m.node.Readiness().Reasons, func(r string) bool { return strings.Contains(r, "owns nothing") })
+			reported := slices.ContainsFunc(m.node.Readiness().Reasons, func(r string) bool { return strings.HasPrefix(r, "clock:") })
 			owns := false
 			for shard := range board.Shards {
 				owns = owns || m.node.router.OwnsShard(shard)

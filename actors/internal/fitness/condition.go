@@ -136,7 +136,7 @@ var consequences = []consequence{
 	},
 	{
 		ClockOff, duty.Own | duty.Plan, board.FaultClock, "clock",
-		"has a clock that differs from the others: check its time service",
+		"has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
 	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewcomers},
@@ -163,6 +163,7 @@ func (c Condition) Duties() duty.Set {
 // Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
 // The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
+	c &^= ClockJumped // a jump is a fault only if another node can take over, and ClockOff is then set too
 	for _, f := range consequences {
 		if c.HasAny(f.finding) && f.kind != "" {
 			return board.Fault{Machine: address, Kind: f.kind, Detail: f.detail}, true

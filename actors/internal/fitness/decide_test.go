@@ -138,3 +138,13 @@ func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 		}
 	}
 }
+
+// A laptop's clock may jump when its time service starts. No other machine could do better.
+func TestJumpOfTheOnlyClockIsNoFault(t *testing.T) {
+	for _, othersServe := range []bool{false, true} {
+		found := new(Decider).Decide(&Facts{OthersServe: othersServe})
+		if _, faulty := found.Fault(""); faulty != othersServe || found.Duties().Has(duty.Plan) {
+			t.Errorf("others serve: %v; faulty: %v; the node may %q", othersServe, faulty, found.Duties())
+		}
+	}
+}
