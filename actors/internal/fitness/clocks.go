@@ -45,7 +45,7 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 	}
 	// After the clock has jumped ahead, it is not trusted for a while, and the node's shards commit nothing. ClockOff
 	// makes the node hand its shards over, so it is set only if another node can take them.
-	jumped := !f.ClockTrusted && f.OthersServe
+	jumped := f.Observed.HasAny(ClockJumped) && f.OthersServe
 	return ClockOff.If(off || jumped) | ClockFarOff.If(off && farFromPeers) | ClockLeads.If(leads)
 }
 

@@ -1,10 +1,6 @@
 package fitness
 
-import (
-	"slices"
-
-	"github.com/placed-board/placed/internal/duty"
-)
+import "slices"
 
 // HiccupMs is how long a node may stand still without counting as faulty (invariant I11).
 const HiccupMs = 4000
@@ -65,7 +61,7 @@ func (d *Decider) Decide(f *Facts) Condition {
 	if d.last == 0 {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
-	c := Reported | ReportedV2 | f.Observed | ClockJumped.If(!f.ClockTrusted)
+	c := Reported | ReportedV2 | f.Observed
 	c |= Overflowing.If(c.HasAny(Full) && f.hasRoomElsewhere())
 	noStore := f.WritesFail || f.StoreSilentMs > storeSilentMs
 	// One answer among many timeouts must not convince the peers that the store works for this node.
@@ -173,7 +169,7 @@ func (f *Facts) hasRoomElsewhere() bool {
 	return slices.ContainsFunc(f.Peers, func(peer Other) bool {
 		c := peer.Condition
 		isReachable := c.HasAny(BehindBalancer) || !f.Observed.HasAny(BehindBalancer)
-		return isReachable && !c.HasAny(Full) && c.Duties().Has(duty.TakePlayers)
+		return isReachable && !c.HasAny(Full) && peer.takesPlayers()
 	})
 }
 

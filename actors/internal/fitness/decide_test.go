@@ -80,7 +80,7 @@ func TestDecide(t *testing.T) {
 	} {
 		var d Decider
 		f := c.facts
-		f.Address, f.ClockTrusted = "c", true
+		f.Address = "c"
 		d.Decide(&f)
 		f.NowMs += StoreGraceMs
 		if got := duty.All &^ d.Decide(&f).Duties(); got != c.lost {
@@ -92,7 +92,7 @@ func TestDecide(t *testing.T) {
 // After a freeze, old messages make all look well. The node must still catch up before it shows anything.
 func TestThawedNodeCatchesUpFirst(t *testing.T) {
 	var d Decider
-	f := Facts{ClockTrusted: true, Expected: 2, Peers: []Other{{}, {}}}
+	f := Facts{Expected: 2, Peers: []Other{{}, {}}}
 	d.Decide(&f)
 	f.NowMs += 60_000
 	if duties := d.Decide(&f).Duties(); duties.Has(duty.ShowTiles) || duties.Has(duty.ShowRecords) {
@@ -103,7 +103,7 @@ func TestThawedNodeCatchesUpFirst(t *testing.T) {
 // The store's clock alone may delay a node, but must not keep the board closed.
 func TestLoneNodeTrustsItsClockInTheEnd(t *testing.T) {
 	var d Decider
-	f := Facts{InCluster: true, ClockTrusted: true, StoreSkewMs: 60_000}
+	f := Facts{InCluster: true, StoreSkewMs: 60_000}
 	first := d.Decide(&f).Duties()
 	f.NowMs += trustStoreClockMs
 	if later := d.Decide(&f).Duties(); first != duty.ShowTiles || later != duty.All {
@@ -116,7 +116,7 @@ func always(ms int64) Delays { return Delays{ms, ms, ms} }
 func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 	var d Decider
 	late := Other{Condition: Lagging | TimersLate, Group: []string{"b", "c"}}
-	f := Facts{Address: "a", ClockTrusted: true, TimerLag: always(400), Outsiders: []Other{late}}
+	f := Facts{Address: "a", TimerLag: always(400), Outsiders: []Other{late}}
 	for ; f.NowMs < 2*overloadPatienceMs; f.NowMs += 1000 {
 		duties := d.Decide(&f).Duties()
 		if duties.Has(duty.ShowTiles) || duties.SendsViewersAway() != (f.NowMs >= overloadPatienceMs) {
@@ -129,7 +129,7 @@ func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 	var d Decider
 	peer := Other{Condition: Reported | NoStore}
-	f := Facts{ClockTrusted: true, TimerLag: always(400), Expected: 2, Peers: []Other{peer, peer}}
+	f := Facts{TimerLag: always(400), Expected: 2, Peers: []Other{peer, peer}}
 	d.Decide(&f)
 	for f.NowMs = 10_000; f.NowMs < 40_000; f.NowMs += 1000 {
 		f.StoreSilentMs = f.NowMs
@@ -142,7 +142,7 @@ func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 // A laptop's clock may jump when its time service starts. No other machine could do better.
 func TestJumpOfTheOnlyClockIsNoFault(t *testing.T) {
 	for _, othersServe := range []bool{false, true} {
-		found := new(Decider).Decide(&Facts{OthersServe: othersServe})
+		found := new(Decider).Decide(&Facts{Observed: ClockJumped, OthersServe: othersServe})
 		if _, faulty := found.Fault(""); faulty != othersServe || found.Duties().Has(duty.Plan) {
 			t.Errorf("others serve: %v; faulty: %v; the node may %q", othersServe, faulty, found.Duties())
 		}

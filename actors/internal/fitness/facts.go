@@ -23,7 +23,6 @@ type Facts struct {
 
 	Panics int64 // how often an actor has panicked since the start
 
-	ClockTrusted    bool   // false for a while after the wall clock has jumped ahead
 	SettingsVersion uint64 // the newest version that the node has read
 	Private         bool   // the settings of that version make the board private
 
@@ -59,6 +58,8 @@ type Other struct {
 	Group []string // the addresses of the outsider and its peers, sorted
 }
 
+func (o Other) takesPlayers() bool { return o.Condition.Duties().Has(duty.TakePlayers) }
+
 // Group returns the addresses of the node and its peers, sorted.
 func (f *Facts) Group() []string {
 	group := []string{f.Address}
@@ -69,10 +70,9 @@ func (f *Facts) Group() []string {
 	return group
 }
 
-// OthersTakePlayers reports whether another node passes the balancer's check. Nodes that refuse this node probably do.
+// OthersTakePlayers reports whether another node takes players. A locked-out node cannot tell, and assumes so.
 func (f *Facts) OthersTakePlayers() bool {
-	takesPlayers := func(other Other) bool { return other.Condition.Duties().Has(duty.TakePlayers) }
-	return f.LockedOut || slices.ContainsFunc(f.Peers, takesPlayers) || slices.ContainsFunc(f.Outsiders, takesPlayers)
+	return f.LockedOut || slices.ContainsFunc(slices.Concat(f.Peers, f.Outsiders), Other.takesPlayers)
 }
 
 // anyPeerWithout reports whether some peer has none of the findings.

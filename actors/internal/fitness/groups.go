@@ -71,8 +71,7 @@ func (f *Facts) compareGroups() (beaten, tied, lostTie bool) {
 func (f *Facts) isRefused(last Condition) bool {
 	if len(f.Peers)+len(f.Outsiders) > 0 { // they share this keyspace, whose stored hash says which key is right
 		servesWithBoardsKey := func(other Other) bool {
-			c := other.Condition
-			return c.HasAny(ReportedV2) && !c.HasAny(OtherKey) && c.Duties().Has(duty.TakePlayers)
+			return other.Condition.HasAny(ReportedV2) && !other.Condition.HasAny(OtherKey) && other.takesPlayers()
 		}
 		// Peers do not count. A peer may just have made their common key the board's, with --forget-session-key.
 		return f.Observed.HasAny(OtherKey) && slices.ContainsFunc(f.Outsiders, servesWithBoardsKey)

@@ -40,7 +40,7 @@ func (n *playedNode) decide(r *rand.Rand, nowMs int64, all []*playedNode) {
 		return Delays{samples[0], samples[2], samples[4]}
 	}
 	ageMs := nowMs - n.startedMs
-	f := Facts{NowMs: nowMs, Address: n.address, InCluster: true, ClockTrusted: true, StoreLatency: noisy()}
+	f := Facts{NowMs: nowMs, Address: n.address, InCluster: true, StoreLatency: noisy()}
 	f.Observed = Joining.If(ageMs < 2000) | BehindBalancer.If(n.balanced && ageMs > 5000) | OtherKey.If(n.otherKey) |
 		HasPlayers.If(len(n.said) > 0 && n.serves() && (n.balanced || r.IntN(4) == 0)) // an operator tries a spare node
 	for _, other := range all {
@@ -118,7 +118,7 @@ func TestStrayNodeKeepsYielding(t *testing.T) {
 		var d Decider
 		var nowMs int64
 		for i, f := range []Facts{c.after, c.before, c.after, {}} {
-			f.Address, f.ClockTrusted = "a", true
+			f.Address = "a"
 			for range 20 {
 				nowMs += 1000
 				f.NowMs = nowMs

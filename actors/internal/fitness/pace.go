@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/duty"
 )
 
 const (
@@ -120,8 +119,7 @@ func (p *pace) trackPanics(f *Facts) bool {
 // healthyWithout counts the other nodes that take players, have no serious symptom, and lack the given findings too.
 func (f *Facts) healthyWithout(findings Condition) (healthy int) {
 	for _, other := range slices.Concat(f.Peers, f.Outsiders) {
-		c := other.Condition
-		if !c.HasAny(NoStore|Lagging|Interrupted|findings) && c.Duties().Has(duty.TakePlayers) {
+		if !other.Condition.HasAny(NoStore|Lagging|Interrupted|findings) && other.takesPlayers() {
 			healthy++
 		}
 	}

@@ -31,7 +31,7 @@ func playOverload(seed uint64, nodes int, delays delaysAt, check func(second, no
 				timers[n][second%5], probes[n][second%5] = delays(random, n)
 			}
 			f := Facts{
-				NowMs: int64(second) * 1000, Address: fmt.Sprint(n), ClockTrusted: true, Expected: nodes - 1,
+				NowMs: int64(second) * 1000, Address: fmt.Sprint(n), Expected: nodes - 1,
 				TimerLag: summary(timers[n]), StoreLatency: summary(probes[n]),
 			}
 			for peer := range nodes {
@@ -91,7 +91,7 @@ func TestOneSlowNodeIsNoOverload(t *testing.T) {
 // A node that wakes up decides before it has read the statuses that wait for it. They must not count as missing.
 func TestHiccupsAreNoFault(t *testing.T) {
 	var d Decider
-	f := Facts{ClockTrusted: true, Expected: 2, Peers: []Other{{Condition: Reported}, {Condition: Reported}}}
+	f := Facts{Expected: 2, Peers: []Other{{Condition: Reported}, {Condition: Reported}}}
 	for _, gapMs := range slices.Repeat([]int64{1000, 1000, 4000, 10}, 10) {
 		f.NowMs += gapMs
 		f.PeersSilentMs, f.StoreSilentMs = gapMs, gapMs
@@ -104,7 +104,7 @@ func TestHiccupsAreNoFault(t *testing.T) {
 // Under overload, a silent store proves no fault at first. The node must still hide what may have been removed.
 func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 	var d Decider
-	f := Facts{ClockTrusted: true, Private: true, StoreSilentMs: 3000, Peers: []Other{{Condition: Reported | Lagging}}}
+	f := Facts{Private: true, StoreSilentMs: 3000, Peers: []Other{{Condition: Reported | Lagging}}}
 	for ; f.NowMs <= longGraceMs; f.NowMs += 1000 {
 		found := d.Decide(&f)
 		_, blamed := found.Fault("")
@@ -119,7 +119,7 @@ func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
 	for symptom, want := range map[Condition]bool{0: true, TimersLate: false, Interrupted: false} {
 		var d Decider
-		f, unstable := Facts{ClockTrusted: true, Expected: 2}, false
+		f, unstable := Facts{Expected: 2}, false
 		for _, silentMs := range slices.Repeat([]int64{1000, 2000, 3000, 0, 0, 0}, 2) {
 			peer := Other{Condition: Reported | symptom.If(silentMs == 0)} // the news comes after the silence
 			f.NowMs, f.PeersSilentMs, f.Peers = f.NowMs+1000, silentMs, []Other{peer, peer}
@@ -135,7 +135,7 @@ func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
 func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
 	for lagMs, wantMs := range map[int64]int64{0: 0, 300: HiccupMs} {
 		var d Decider
-		f := Facts{Address: "a", ClockTrusted: true, TimerLag: always(lagMs)}
+		f := Facts{Address: "a", TimerLag: always(lagMs)}
 		d.Decide(&f)
 		f.Outsiders = []Other{{Group: []string{"b", "c"}}}
 		for f.NowMs < 60_000 && !d.Decide(&f).HasAny(CutOff) {

@@ -100,13 +100,13 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		SoleOwner:       n.Role == node.RoleOwnerWithEdges,
 		WritesFail:      h.storeHealth().Err != nil,
 		Panics:          n.Panics.Count(),
-		ClockTrusted:    clockTrusted,
 		TimerLag:        h.timerLagMs.summary(),
 		SettingsVersion: n.Rules().Version(),
 		Private:         n.Settings().Private,
 		OthersServe:     n.OthersServe(),
 	}
 	f.Observed |= fitness.Joining.If(n.Network != nil && !h.joined.Load())
+	f.Observed |= fitness.ClockJumped.If(!clockTrusted)
 	f.Observed |= fitness.Loading.If(n.Loading.Count() > 0)
 	f.Observed |= fitness.Draining.If(n.Draining.Load())
 	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.OtherKey.If(n.OtherKey)
