@@ -249,8 +249,8 @@ func (s *session) place(now time.Time, m *wire.Place) {
 // The readers take turns. Otherwise thousands of them would be runnable, and every message from the store or from
 // another node would wait behind them all.
 func (s *session) sendExcessRefusal(refusal board.PlaceOutcome) {
-	s.server.refusalTurn <- struct{}{}
-	defer func() { <-s.server.refusalTurn }()
+	s.server.refusalPermit <- struct{}{}
+	defer func() { <-s.server.refusalPermit }()
 	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
 }
 

@@ -53,7 +53,7 @@ const (
 
 	StoreLost    // the store works for a peer, but not for this node
 	RecordsStale // other nodes may have stored changes that this node could not read
-	TilesStale   // besides RecordsStale or Behind, the node might lack tiles, or cannot tell who may see them
+	TilesStale   // the node may lack tiles, or not know who may see them; only with RecordsStale or RecordsLate
 	CutOff       // another group serves the board (see groups.go), or the node reaches too few members
 	LostTieBreak // an equal group serves the board too, and takes the players
 	Refused      // the node has the wrong key or keyspace
@@ -73,7 +73,7 @@ const (
 	ReportedV2
 	TimersLate     // a symptom: at least one timer has fired late recently
 	StoreLate      // a symptom: at least one call to the store was slow recently
-	Behind         // the node is late in reading what other nodes have stored; no fault, because overload may be the cause
+	RecordsLate    // the node is late in reading what others have stored; no fault, as overload may be the cause
 	BehindBalancer // a load balancer checks the node regularly
 	HasPlayers     // the node has websockets
 	OtherKey       // the node's session key is not the board's; no fault if all nodes have that key
@@ -128,7 +128,7 @@ var consequences = []consequence{
 		RecordsStale, duty.ShowRecords | duty.TakePlayers, board.FaultStore, "store_here",
 		"has lost the store or was frozen, and is catching up: if this lasts, check its network",
 	},
-	{finding: Behind, lost: duty.ShowRecords},
+	{finding: RecordsLate, lost: duty.ShowRecords},
 	{finding: TilesStale, lost: duty.ShowTiles},
 	{
 		ClockJumped, duty.Plan, board.FaultClock, "leapt",

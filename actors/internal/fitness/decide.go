@@ -44,7 +44,7 @@ type Decider struct {
 	onlyPeersHaveStore       timer // runs while the store fails for this node, but works for a peer
 	missesRecords            timer // the same, but only while reads fail
 	settings                 settingsWait
-	noStore, behind          hold
+	noStore, recordsLate     hold
 	recordsStale, tilesStale hold
 
 	groups     groups
@@ -91,7 +91,7 @@ func (d *Decider) excuseOverload(f *Facts, c Condition) Condition {
 	if !overloaded || !isNew || faultyMs >= patienceMs || c.HasAny(Slow|Refused) {
 		return c
 	}
-	return c&^fromSilence | Behind | TilesStale.If(c.HasAny(CutOff))
+	return c&^fromSilence | RecordsLate | TilesStale.If(c.HasAny(CutOff))
 }
 
 // judgeStore finds out whether other nodes may be storing changes that this node cannot read. If the store fails for
@@ -110,7 +110,8 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	storeSilent := f.StoreSilentMs > storeSilentMs
 	missesRecordsMs := d.missesRecords.update(f.NowMs, storeSilent && slices.ContainsFunc(f.Peers, reportsWorkingStore))
 	lacksSettingsMs := d.settings.update(f)
-	behind := d.behind.update(f.NowMs, max(missesRecordsMs, lacksSettingsMs) >= StoreGraceMs, tilesCatchUpMs)
+	lateMs := max(missesRecordsMs, lacksSettingsMs)
+	recordsLate := d.recordsLate.update(f.NowMs, lateMs >= StoreGraceMs, tilesCatchUpMs)
 
 	// A node that hears neither the store nor a majority of the cluster must assume that the fault is its own.
 	// For an edge, half of the cluster is enough, counting the edge itself. So in a cluster of one owner and one edge,
@@ -125,17 +126,17 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	missesChanges := storeSilent && (storeLost || d.recordsStale.isActive(d.lastMs))
 	isStuck := lacksSettingsMs >= longGraceMs
 	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || outOfTouch || wasFrozen || isStuck, recordsCatchUpMs)
-	lacksRecords := recordsStale || behind
+	lacksRecords := recordsStale || recordsLate
 
 	// Tiles come from the peers, so a node with stale records may still show a public board. A private board needs
 	// current records, which say who may see it. The board is known to be public if this node's settings say so,
 	// no peer has newer settings, and some peer has current records. Just after a freeze, the peers' statuses may be
 	// outdated, so they confirm nothing.
-	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|Behind)
+	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|RecordsLate)
 	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
 
 	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, or until the records are current.
-	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | Behind.If(behind) |
+	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | RecordsLate.If(recordsLate) |
 		TilesStale.If(lacksRecords && tilesStale)
 }
 

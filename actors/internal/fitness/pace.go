@@ -82,7 +82,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
 	// two other members, it assumes that its own network has failed.
 	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore
-	faults := Slow.If(slow) | (Behind | TilesStale).If(starved) |
+	faults := Slow.If(slow) | (RecordsLate | TilesStale).If(starved) |
 		Unstable.If(unstable || panicking) | Crashing.If(f.KeepsCrashing || panicking)
 	return symptoms | faults.If(halfAreHealthy || unplugged)
 }

@@ -45,8 +45,8 @@ func (a *Answers) HasRoom(monoMs int64, id wire.SessionID, nonce uint64) bool {
 	defer s.mu.Unlock()
 	if earlier, found := s.waiting[id]; found {
 		waitedMs := monoMs - earlier.sinceMs
-		isQuiet := waitedMs < promptAnswerMs && len(s.waiting) < stripeQuietMax
-		return earlier.nonce == nonce || isQuiet || waitedMs >= answerLostMs
+		mayPipeline := waitedMs < promptAnswerMs && len(s.waiting) < stripeQuietMax
+		return earlier.nonce == nonce || mayPipeline || waitedMs >= answerLostMs
 	}
 	recent := 0
 	for _, placement := range s.waiting {
