@@ -18,6 +18,7 @@ import (
 // and waits forever for the TLS handshake of a frozen host.
 type dialer struct {
 	timeout   time.Duration
+	tcp       net.Dialer
 	tls       *tls.Config // nil: no TLS
 	contacts  []string    // Config.Hosts, with ports
 	addresses *addressBook
@@ -32,6 +33,7 @@ type dialer struct {
 
 func newDialer(cfg *Config, addresses *addressBook) (d *dialer, err error) {
 	d = &dialer{timeout: cfg.Timeout, contacts: cfg.contactPoints(), addresses: addresses, names: map[string]string{}}
+	d.tcp.Control = d.configureSocket
 	if cfg.TLS {
 		d.tls, err = cfg.tlsConfig()
 	}
@@ -84,7 +86,7 @@ func (d *dialer) dial(ctx context.Context, host *gocql.HostInfo) (net.Conn, erro
 	address := host.ConnectAddressAndPort()
 	switch {
 	case d.tls == nil:
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
+		return d.tcp.DialContext(ctx, "tcp", address)
 	case d.tls.ServerName != "":
 		return d.dialTLS(ctx, address, d.tls.ServerName)
 	case isContactPoint(host):
@@ -120,7 +122,7 @@ func (d *dialer) dialRingTLS(ctx context.Context, address string) (net.Conn, err
 }
 
 func (d *dialer) dialTLS(ctx context.Context, address, name string) (net.Conn, error) {
-	secure := tls.Dialer{Config: d.tls.Clone()}
+	secure := tls.Dialer{NetDialer: &d.tcp, Config: d.tls.Clone()}
 	secure.Config.ServerName = name
 	conn, err := secure.DialContext(ctx, "tcp", address)
 	if err != nil {
