@@ -225,7 +225,9 @@ func wrongClocks(tr *trial) {
 // awaitClockError waits until a node reports a clock error of about ahead seconds, and checks that it owns nothing and that all users can place.
 func (tr *trial) awaitClockError(n *node, ahead float64) {
 	tr.t.Helper()
-	eventually(tr.t, takeOverTimeout, "the node to say that its clock is wrong", func() bool { return strings.Contains(n.whyNotReady(), "clock:") })
+	eventually(tr.t, takeOverTimeout, "the node to say that its clock is wrong", func() bool {
+		return strings.Contains(n.whyNotReady(), "clock:")
+	})
 	for _, other := range tr.cluster.nodes {
 		if other != n {
 			tr.cluster.awaitMembers(other, clusterNodes-1)

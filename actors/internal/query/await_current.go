@@ -22,19 +22,16 @@ const (
 // A faulty node returns false at once if it knows of a node that would serve the caller. Otherwise waiting is quicker
 // for the caller, because a client doubles its pause after each refusal.
 func (r *Reader) AwaitCurrent(ctx context.Context, needed duty.Set) bool {
+	if !r.health.Duties().Has(needed) && r.health.OthersServeBetter() {
+		return false
+	}
 	var waited time.Duration
-	for {
-		hasDuties := r.health.Duties().Has(needed)
-		if hasDuties && !r.peers.HaveNewerSettings() {
-			return true
-		}
-		if !hasDuties && r.health.OthersServeBetter() {
-			return false
-		}
+	for !r.health.Duties().Has(needed) || r.peers.HaveNewerSettings() {
 		pause := min(max(waited, currentPauseMin), currentPauseMax, currentWaitMax-waited)
 		if pause == 0 || !worker.Sleep(ctx, pause) {
 			return false
 		}
 		waited += pause
 	}
+	return true
 }
