@@ -1,0 +1,33 @@
+//go:build integration
+
+package e2e
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testwait"
+)
+
+// TestPageOfAnOutdatedNode fails if people see JSON or lose their picture while two of three nodes are down, or if
+// they must reload afterwards. The test kills one node, and the script kills the node with the store.
+func TestPageOfAnOutdatedNode(t *testing.T) {
+	t.Parallel()
+	remote := testport.Browser.Free(t)
+	owner := startServer(t, 0, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	survivor := startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
+	third := startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
+	admin := &client.Admin{URL: survivor.admin, Token: owner.adminToken(t)}
+	testwait.Within(readyTimeout)(t, "the survivor to hear all nodes", func() bool {
+		report, err := admin.Cluster(t.Context())
+		isSilent := func(m board.NodeReport) bool { return !m.Heard }
+		return err == nil && len(report.Members) == 3 && !slices.ContainsFunc(report.Members, isSilent)
+	})
+	if err := third.kill(); err != nil {
+		t.Fatal(err)
+	}
+	runScript(t, owner, "outdated.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+survivor.url)
+}
