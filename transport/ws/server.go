@@ -71,8 +71,7 @@ type Server struct {
 	metrics   *metrics
 	pinged    pingedMessage
 
-	groupsUnsent  atomic.Bool   // a full socket has refused a message wire.Groups
-	refusalPermit chan struct{} // capacity 1; see sendExcessRefusal
+	groupsUnsent atomic.Bool // a full socket has refused a message wire.Groups
 
 	mu         sync.Mutex // guards the fields below
 	sessions   map[*session]struct{}
@@ -82,7 +81,6 @@ type Server struct {
 // New returns a Server without sessions and registers its metrics.
 func New(cfg Config, deps Deps) *Server {
 	s := &Server{cfg: cfg, legacyCfg: legacyConfig(cfg), deps: deps, sessions: map[*session]struct{}{}}
-	s.refusalPermit = make(chan struct{}, 1)
 	s.metrics = newMetrics(deps.Metrics, s.Count)
 	return s
 }

@@ -229,9 +229,10 @@ func (s *session) handle(b []byte) {
 
 // place passes a user's placement on, unless the node is overloaded or the sign-in has ended.
 func (s *session) place(now time.Time, m *wire.Place) {
+	// The reader sends this refusal itself. In the subscriber's mailbox, a flood of them would delay all other answers.
 	if refusal, ok := s.server.deps.Sessions.Shed(s.id, m); ok {
 		s.metrics.message(m)
-		s.sendExcessRefusal(refusal)
+		s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
 		return
 	}
 	if s.user.SignedOut(now) {
@@ -241,17 +242,6 @@ func (s *session) place(now time.Time, m *wire.Place) {
 	}
 	s.metrics.message(m)
 	s.server.deps.Sessions.ReceivePlace(s.id, m, s.user.Player.BeginPlacement())
-}
-
-// sendExcessRefusal answers a placement that exceeds the node's capacity. The reader sends this refusal itself, because
-// in the subscriber's mailbox a flood of refusals would delay all other answers.
-//
-// The readers take turns. Otherwise thousands of them would be runnable, and every message from the store or from
-// another node would wait behind them all.
-func (s *session) sendExcessRefusal(refusal board.PlaceOutcome) {
-	s.server.refusalPermit <- struct{}{}
-	defer func() { <-s.server.refusalPermit }()
-	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
 }
 
 // refuse refuses one Place message without asking the user's shard.
