@@ -21,6 +21,18 @@ type remoteStripe struct {
 	// acceptedTurn has the last accepted turn of each session that has sent a placement to another node.
 	// The turn is 0 until a placement is accepted.
 	acceptedTurn map[wire.SessionID]uint64
+	// replaced has each session's newest resent placement that the client has not retried, but followed by another
+	// placement. Its copies may still get answers.
+	replaced map[wire.SessionID]board.PlaceRequest
+}
+
+// beginAttempt updates replaced for a placement that the client has just sent. The caller holds s.mu.
+func (s *remoteStripe) beginAttempt(id wire.SessionID, nonce uint64) {
+	if p := s.tracked[id]; p != nil && p.resent && p.message.Request.Nonce != nonce {
+		s.replaced[id] = p.message.Request
+	} else if s.replaced[id].Nonce == nonce {
+		delete(s.replaced, id) // a retry must be able to get a refusal
+	}
 }
 
 type remotePlacement struct {
@@ -43,22 +55,26 @@ func (t *remotePlacements) add(m user.PlaceTile, to string) {
 	if stripe.tracked == nil {
 		stripe.tracked = map[wire.SessionID]*remotePlacement{}
 		stripe.acceptedTurn = map[wire.SessionID]uint64{}
+		stripe.replaced = map[wire.SessionID]board.PlaceRequest{}
 	}
+	stripe.beginAttempt(id, m.Request.Nonce)
 	stripe.tracked[id] = &remotePlacement{message: m, to: to}
 	if _, ok := stripe.acceptedTurn[id]; !ok {
 		stripe.acceptedTurn[id] = 0 // recordAnswer updates only the sessions that have an entry
 	}
 }
 
-// dropIfAwaitsRetry stops tracking a session's placement if the client has been told to retry it.
+// dropIfAwaitsRetry stops tracking a session's placement if the client has been told to retry it. nonce is that of the
+// placement that the client has just sent.
 //
 // A resent placement stays tracked after a refusal or "unknown". If the client's retry goes to another node, add
 // replaces the entry. If the retry goes to a local shard, Place drops the entry here. A leftover entry would make
 // recordAnswer turn every refusal of the retry into "unknown".
-func (t *remotePlacements) dropIfAwaitsRetry(id wire.SessionID) {
+func (t *remotePlacements) dropIfAwaitsRetry(id wire.SessionID, nonce uint64) {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
+	stripe.beginAttempt(id, nonce)
 	if p := stripe.tracked[id]; p != nil && p.awaitsRetry {
 		delete(stripe.tracked, id)
 	}
@@ -71,6 +87,7 @@ func (t *remotePlacements) forget(id wire.SessionID) {
 	defer stripe.mu.Unlock()
 	delete(stripe.tracked, id)
 	delete(stripe.acceptedTurn, id)
+	delete(stripe.replaced, id)
 }
 
 // recordAnswer records the outcome of a placement, and returns the outcome that the client gets. A refusal would
@@ -88,9 +105,14 @@ func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOu
 		// An old owner's refusal has arrived after the new owner's acceptance, and must not contradict the acceptance.
 		outcome = unknownInsteadOf(outcome, outcome.Colour)
 	}
+	// CodeSuperseded says that the turn is already used, so no copy can be accepted any more.
+	refusesOnlyOneCopy := outcome.Verdict == board.VerdictRefused && outcome.Code != board.CodeSuperseded
 	p := stripe.tracked[id]
-	if p == nil || p.message.Request.Nonce != outcome.Nonce {
-		return outcome // the outcome is not for the tracked placement
+	if p == nil || p.message.Request.Nonce != outcome.Nonce { // the outcome is not for the tracked placement
+		if earlier, found := stripe.replaced[id]; found && earlier.Nonce == outcome.Nonce && refusesOnlyOneCopy {
+			return unknownInsteadOf(outcome, earlier.Colour)
+		}
+		return outcome
 	}
 	if outcome.Verdict == board.VerdictCharged {
 		return outcome // the outcome is provisional: "accepted" will follow
@@ -100,9 +122,7 @@ func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOu
 	} else {
 		delete(stripe.tracked, id)
 	}
-	// CodeSuperseded says that the turn is already used, so no copy can be accepted any more.
-	anotherCopyMayBeAccepted := p.resent && outcome.Code != board.CodeSuperseded
-	if outcome.Verdict == board.VerdictRefused && anotherCopyMayBeAccepted {
+	if p.resent && refusesOnlyOneCopy {
 		return unknownInsteadOf(outcome, p.message.Request.Colour)
 	}
 	return outcome

@@ -84,7 +84,7 @@ func (r *Router) Place(m user.PlaceTile) {
 	if owner == r.node.Self.Address {
 		if r.node.Network != nil {
 			// The shard is local now, so stop tracking an earlier attempt on another node.
-			r.remote.dropIfAwaitsRetry(m.ReplyTo.Session)
+			r.remote.dropIfAwaitsRetry(m.ReplyTo.Session, m.Request.Nonce)
 		}
 		r.node.Env.Send(r.Local.Shards[shard], addressed)
 		return
