@@ -48,6 +48,8 @@ type workload struct {
 	impatient float64
 	// likePages gives every user a mirror, and the client's default timeouts. Otherwise, users retry much sooner.
 	likePages bool
+	// backoff spaces the reconnects with likePages. The zero value means the client's default.
+	backoff client.Backoff
 	// pause is how long a user waits after the cooldown has ended.
 	pause time.Duration
 	// answerTimeout limits the wait for the final answer to one placement, outages included. 0 means defaultAnswerTimeout.
@@ -125,6 +127,7 @@ func (s *storm) dial(o client.Options) *client.Session {
 		o.Hooks.OnSettings = func(settings board.Settings) { onSettings(number, settings) }
 	}
 	if s.workload.likePages {
+		o.Backoff = s.workload.backoff
 		return to.connectAsGiven(o)
 	}
 	return to.connect(o)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/actors/crashpoint"
 	"github.com/placed-board/placed/bench/load"
+	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
@@ -17,6 +18,15 @@ import (
 
 // longOutage is longer than a node may be out of touch, so every node must assume that the fault is its own.
 const longOutage = 8 * time.Second
+
+// backoff returns how the regular players reconnect. Before a node starts first, all nodes are down for a while. That
+// outage precedes the fault, but would leave a player in a pause of up to 30 s.
+func (s *site) backoff() client.Backoff {
+	if strings.HasSuffix(s.name, "starts first") {
+		return client.Backoff{Max: 4 * time.Second}
+	}
+	return client.DefaultBackoff
+}
 
 // startsFirst returns a fault in which all nodes stop, and the wrongly configured node starts before the others.
 func startsFirst(misconfigure func(*site) func()) func(*site) func() {
@@ -43,6 +53,7 @@ func startsFirst(misconfigure func(*site) func()) func(*site) func() {
 			n.awaitReady()
 		}
 		eventually(s.t, waitTimeout, "the wrong node to step back", func() bool { return !s.faulty.isReady() })
+		load.Sleep(s.t.Context(), balancerRise) // until then, the balancer's last resort would use any running node
 		plugIn()
 		s.downUntil = time.Now()
 		return heal

@@ -24,6 +24,7 @@ const (
 func (s *site) startPlayers() {
 	s.stormOn([]*node{s.balancer}, workload{
 		users: 12, area: board.Rect{Width: 300, Height: 200}, colours: 16, likePages: true, pause: playerPause,
+		backoff: s.backoff(),
 	})
 }
 
