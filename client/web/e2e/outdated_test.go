@@ -21,10 +21,19 @@ func TestPageOfAnOutdatedNode(t *testing.T) {
 	survivor := startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
 	third := startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)
 	admin := &client.Admin{URL: survivor.admin, Token: owner.adminToken(t)}
-	testwait.Within(readyTimeout)(t, "the survivor to hear all nodes", func() bool {
+	testwait.Within(readyTimeout)(t, "the survivor to list all nodes", func() bool {
 		report, err := admin.Cluster(t.Context())
-		isSilent := func(m board.NodeReport) bool { return !m.Heard }
-		return err == nil && len(report.Members) == 3 && !slices.ContainsFunc(report.Members, isSilent)
+		return err == nil && len(report.Members) == 3
+	})
+	// A node misses only members that have sent a status since they were listed. The session marks such a status.
+	session, err := client.Dial(t.Context(), third.url, client.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer session.Close()
+	testwait.Within(readyTimeout)(t, "the survivor to hear of the session", func() bool {
+		report, err := admin.Cluster(t.Context())
+		return err == nil && slices.ContainsFunc(report.Members, func(m board.NodeReport) bool { return m.Sessions > 0 })
 	})
 	if err := third.kill(); err != nil {
 		t.Fatal(err)
