@@ -67,17 +67,27 @@ const queueMax = 32
 
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
-	deps      Deps
-	stored    *pastboard.Cache              // draws the public boards, and keeps them as files
-	responses *slowcache.Cache[responseKey] // queues the work on boards, spans and films, and keeps the results
-	heatMaps  *slowcache.Cache[heatKey]     // separate, so that heat maps and past boards do not wait for each other
+	deps   Deps
+	stored *pastboard.Cache // draws the public boards, and keeps them as files
+
+	// Each of these caches has a queue of its own, so that the three kinds of work do not wait for each other.
+	boards   *slowcache.Cache[boardKey]
+	times    *slowcache.Cache[timesKey]
+	heatMaps *slowcache.Cache[heatKey]
 }
 
-// responseKey identifies a response in API.responses.
-type responseKey struct {
-	kind string // "span", "film", "fine film" or "board"
+// timesKey identifies a response in API.times.
+type timesKey int
 
-	// Only for a board.
+const (
+	spanKey timesKey = iota
+	filmKey
+	fineFilmKey
+	timesKeys = iota // how many there are
+)
+
+// boardKey identifies a response in API.boards.
+type boardKey struct {
 	board  pastboard.Key
 	rule   int  // the version of the rule
 	gunzip bool // the stored board is gzip, which the client does not take
@@ -89,9 +99,14 @@ func New(deps Deps) *API {
 	return &API{
 		deps:   deps,
 		stored: pastboard.New(deps.Source, deps.Source, deps.Epoch),
-		responses: slowcache.New[responseKey](slowcache.Config{
+		boards: slowcache.New[boardKey](slowcache.Config{
 			QueueMax: queueMax,
 			BytesMax: bytesMax,
+			Timeout:  deps.Timeout,
+			Clients:  deps.Clients,
+		}),
+		times: slowcache.New[timesKey](slowcache.Config{
+			QueueMax: timesKeys,
 			Timeout:  deps.Timeout,
 			Clients:  deps.Clients,
 		}),

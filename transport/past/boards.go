@@ -60,7 +60,7 @@ func (a *API) serveBoard(w http.ResponseWriter, r *http.Request, format pastboar
 		}
 		// The file cannot be opened. Drawing the board replaces it.
 	}
-	return a.drawAndServe(w, r, responseKey{kind: "board", board: key, rule: rule, gunzip: gunzip})
+	return a.drawAndServe(w, r, boardKey{board: key, rule: rule, gunzip: gunzip})
 }
 
 // readBoardKey returns the board that the request's query asks for.
@@ -97,8 +97,8 @@ func (a *API) checkPublicAt(r *http.Request, atMs int64) error {
 }
 
 // drawAndServe waits in the queue until a board is drawn, and answers with it.
-func (a *API) drawAndServe(w http.ResponseWriter, r *http.Request, key responseKey) error {
-	drawn, err := a.responses.Await(r, key, func(ctx context.Context) (slowcache.Response, error) {
+func (a *API) drawAndServe(w http.ResponseWriter, r *http.Request, key boardKey) error {
+	drawn, err := a.boards.Await(r, key, func(ctx context.Context) (slowcache.Response, error) {
 		return a.draw(ctx, key)
 	})
 	if err != nil {
@@ -115,7 +115,7 @@ func (a *API) drawAndServe(w http.ResponseWriter, r *http.Request, key responseK
 }
 
 // draw computes the response for a board.
-func (a *API) draw(ctx context.Context, key responseKey) (slowcache.Response, error) {
+func (a *API) draw(ctx context.Context, key boardKey) (slowcache.Response, error) {
 	if err := slowcache.CheckMemory(a.deps.Memory); err != nil {
 		return slowcache.Response{}, err
 	}

@@ -35,13 +35,13 @@ func (a *API) GetFilmTimes(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	key := responseKey{kind: "film"}
+	key := filmKey
 	timesMax := filmTimesMax
 	if fine {
-		key = responseKey{kind: "fine film"}
+		key = fineFilmKey
 		timesMax = fineTimesMax
 	}
-	return a.responses.Serve(w, r, key, respond.JSON, func(ctx context.Context) (slowcache.Response, error) {
+	return a.times.Serve(w, r, key, respond.JSON, func(ctx context.Context) (slowcache.Response, error) {
 		times, err := a.filmTimes(ctx, timesMax)
 		if err != nil {
 			return slowcache.Response{}, err

@@ -29,7 +29,7 @@ func (a *API) GetSpan(w http.ResponseWriter, r *http.Request) error {
 	if _, err := params.Query(r); err != nil { // the route takes no parameters
 		return err
 	}
-	return a.responses.Serve(w, r, responseKey{kind: "span"}, respond.JSON, a.computeSpan)
+	return a.times.Serve(w, r, spanKey, respond.JSON, a.computeSpan)
 }
 
 func (a *API) computeSpan(ctx context.Context) (slowcache.Response, error) {
