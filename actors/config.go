@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/store"
 )
 
@@ -57,6 +58,8 @@ type Config struct {
 	PaceAboveViewers int
 	// OtherKey says that the node's session key is not the board's. The node then yields to nodes with the right key.
 	OtherKey bool
+	// Memory sizes the caches.
+	Memory memlimit.Limit
 	// Board holds the settings of a new board.
 	Board board.Settings
 	// CrashPoint is called at each of crashpoint.All, so that tests can end the process there. It may be nil.

@@ -30,23 +30,36 @@ func withTwoNodes(t *testing.T, do func(t *testing.T, jobsNode, other *member, a
 	})
 }
 
-// Otherwise the event stream, the rankings and the past each read every commit from Cassandra.
+// Otherwise tile cards, the event stream, the rankings and the past each read every commit from Cassandra.
 // A node of another release could not decode the message, and would count and log an error.
-func TestJobsNodeGetsTheCommitsOfItsOwnRelease(t *testing.T) {
+// Even without the commit, a node must learn how far the journal goes. Its past would otherwise lack the placement.
+func TestNodesGetTheCommitsOfTheirOwnRelease(t *testing.T) {
 	for version, wantKept := range map[string]bool{"": true, "0.5.0": false} {
-		withTwoNodes(t, func(t *testing.T, jobsNode, other *member, at board.Point) {
-			jobsNode.net.locked(func() { jobsNode.version = version })
-			other.node.wantAccepted(other.node.place("ann", 1, 1, at.X, at.Y))
-			<-time.After(time.Second)
-			firstEntry := func(st store.Store) []byte {
-				for entry := range st.Journal(t.Context(), store.Block(at.Block()), 1) {
-					return entry.Value
-				}
-				return nil
+		withTwoNodes(t, func(t *testing.T, jobsNode, other *member, atOther board.Point) {
+			var atJobsNode board.Point
+			for i := 0; !jobsNode.node.router.OwnsBlock(atJobsNode.Block()); i++ {
+				atJobsNode = board.Point{X: i % 3 * board.BlockSize, Y: i / 3 * board.BlockSize}
 			}
-			inMemory := firstEntry(jobsNode.node.Cached(mem.New()))
-			if kept := bytes.Equal(inMemory, firstEntry(other.node.node.Store)); kept != wantKept {
-				t.Errorf("version %q: the jobs node has %x in memory", version, inMemory)
+			jobsNode.net.locked(func() { jobsNode.version = version })
+			other.node.wantAccepted(other.node.place("ann", 1, 1, atOther.X, atOther.Y))
+			other.node.wantAccepted(other.node.place("bob", 1, 1, atJobsNode.X, atJobsNode.Y))
+			<-time.After(time.Second)
+			for receiver, at := range map[*member]board.Point{jobsNode: atOther, other: atJobsNode} {
+				firstEntry := func(st store.Store) []byte {
+					for entry := range st.Journal(t.Context(), store.Block(at.Block()), 1) {
+						return entry.Value
+					}
+					return nil
+				}
+				onlyMemory := receiver.node.Cached(mem.New())
+				inMemory := firstEntry(onlyMemory)
+				if kept := bytes.Equal(inMemory, firstEntry(other.node.node.Store)); kept != wantKept {
+					t.Errorf("version %q: the node has %x in memory", version, inMemory)
+				}
+				head, err := onlyMemory.(store.Follower).Seen().Head(t.Context(), store.Block(at.Block()))
+				if err != nil || head.Version != 1 {
+					t.Errorf("version %q: the node has seen %d commits, want 1: %v", version, head.Version, err)
+				}
 			}
 		})
 	}

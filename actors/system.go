@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/internal/storeio"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/store/blockcache"
 )
 
 // The parts of a System. Their packages document their methods.
@@ -99,6 +100,9 @@ func newSystem(
 		Panics:      panics,
 		Ctx:         ctx,
 		Subscribers: make(node.SubscriberCounters, config.SubscriberActors),
+	}
+	if n.Self.Shared && n.Role == RolePeer { // only a cluster of equal nodes shares its store, which is Cassandra
+		n.BlockCache = blockcache.New(int(config.Memory.BlockCacheBytes()))
 	}
 	calls := storeio.New(n, config.CrashPoint)
 	r := router.New(n)

@@ -96,11 +96,11 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	})
 	s.Captchas = captchas.NewUsedTokens(cfg.Store)
 	s.Groups = groups.Open(s.groupsConfig(&cfg))
-	followed := cfg.Reader.Cached(cfg.Store) // for the services that read every new commit of the blocks
-	s.Rankings = s.startRankings(&cfg, followed)
-	s.Past = past.New(followed, cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
+	cached := cfg.Reader.Cached(cfg.Store) // for the services that read the blocks' journals
+	s.Rankings = s.startRankings(&cfg, cached)
+	s.Past = past.New(cached, cfg.Reader.PublicRule(), cfg.Operator.SettingsHistory, cfg.CacheDir, cfg.Reader.Epoch())
 	s.Archive = site.NewLibrary(site.Config{
-		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Past: s.Past,
+		Dir: cfg.ArchiveDir, Epoch: cfg.Reader.Epoch(), Store: cfg.Store, Rules: cfg.Reader.PublicRule(), Past: s.Past,
 		Corrections: s.People.Corrections,
 		Log:         cfg.Log,
 		Groups:      siteGroups{s.Groups, cfg.Reader.Settings}, Settings: cfg.Reader.Settings, Memory: cfg.Memory,
@@ -112,7 +112,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
 		s.Workers.Start(s.Archive.Worker())
 		s.Workers.Start(s.Archive.ClosingWorker())
-		s.Workers.Start(stream.NewFollower(followed).Worker(cfg.Reader))
+		s.Workers.Start(stream.NewFollower(cached).Worker(cfg.Reader))
 	}
 	if cfg.Cluster != nil && !cfg.Edge { // an edge has no shards
 		s.Workers.Start(s.Delays.worker(cfg.Reader.RunsJobs))

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -158,6 +160,9 @@ func (h cursorHeap) siftDown(i int) {
 	}
 }
 
+// timesReaders is how many blocks Times reads at once.
+const timesReaders = 16
+
 // Times returns the approximate times of the first and the last placement. ok is false if there are no placements.
 // It reads only the first and the last commit of each journal.
 func Times(ctx context.Context, st Reader) (firstMs, lastMs int64, ok bool, err error) {
@@ -165,34 +170,36 @@ func Times(ctx context.Context, st Reader) (firstMs, lastMs int64, ok bool, err 
 	if err != nil {
 		return 0, 0, false, fmt.Errorf("history: list blocks: %w", err)
 	}
-	var times []int64
-	for _, block := range blocks {
-		head, err := st.Head(ctx, store.Block(block))
-		if err != nil {
-			return 0, 0, false, fmt.Errorf("history: head of %v: %w", store.Block(block), err)
-		}
-		for _, version := range []uint64{1, head.Version} {
-			placements, err := placementsOfCommit(ctx, st, block, version)
-			if err != nil {
-				return 0, 0, false, fmt.Errorf("history: %v: %w", store.Block(block), err)
-			}
-			for i := range placements {
-				times = append(times, placements[i].AtMs)
-			}
-		}
-	}
-	if len(times) == 0 {
-		return 0, 0, false, nil
+	byBlock := make([][]int64, len(blocks))
+	err = worker.InParallel(timesReaders, len(blocks), func(i int) (err error) {
+		byBlock[i], err = timesAtEnds(ctx, st, blocks[i])
+		return err
+	})
+	times := slices.Concat(byBlock...)
+	if err != nil || len(times) == 0 {
+		return 0, 0, false, err
 	}
 	return slices.Min(times), slices.Max(times), true, nil
 }
 
-// placementsOfCommit returns the placements of a commit, or none if the journal ends before it.
-func placementsOfCommit(
-	ctx context.Context, st Reader, block board.BlockID, version uint64,
-) ([]board.Placement, error) {
-	for commit, err := range store.Commits(ctx, st, block, version) {
-		return commit.Placements, err
+// timesAtEnds returns the times of the placements in the first and the last commit of a block.
+func timesAtEnds(ctx context.Context, st Reader, block board.BlockID) ([]int64, error) {
+	head, err := st.Head(ctx, store.Block(block))
+	if err != nil {
+		return nil, fmt.Errorf("history: head of %v: %w", store.Block(block), err)
 	}
-	return nil, nil
+	if head.Version == 0 {
+		return nil, nil
+	}
+	var times []int64
+	for _, version := range []uint64{1, head.Version} {
+		commit, err := journal.ReadCommit(ctx, st, board.CommitRef{Block: block, Version: version})
+		if err != nil {
+			return nil, fmt.Errorf("history: %v: %w", store.Block(block), err)
+		}
+		for i := range commit.Placements {
+			times = append(times, commit.Placements[i].AtMs)
+		}
+	}
+	return times, nil
 }

@@ -43,6 +43,13 @@ func (j journalsUpTo) Journal(ctx context.Context, p Partition, from uint64) ite
 	}
 }
 
+// Follower is a Store that learns of the blocks' new commits from the other nodes of a cluster.
+type Follower interface {
+	// Seen returns a view in which the blocks' journals end where the node's copy of the board does. So it may lack
+	// the commits of the last moment. In return, it makes no request to find a journal's end, or to list the blocks.
+	Seen() Store
+}
+
 // BlockEntry is an entry of a block's journal, with its place there.
 type BlockEntry struct {
 	board.CommitRef

@@ -23,9 +23,8 @@ func ReplayBlock(ctx context.Context, st Replayable, id board.BlockID) (*BlockSt
 
 // ReplayBlockTo is like ReplayBlock, but reads the journal only up to a version, which is cheaper (see UpTo).
 // The state is newer than that version if the snapshot is.
-func ReplayBlockTo(ctx context.Context, st Replayable, id board.BlockID, version uint64) (*BlockState, error) {
-	state, _, err := replay(ctx, st, UpTo(st, version), id)
-	return state, err
+func ReplayBlockTo(ctx context.Context, st Replayable, id board.BlockID, version uint64) (*BlockState, uint64, error) {
+	return replay(ctx, st, UpTo(st, version), id)
 }
 
 func replay(ctx context.Context, st Replayable, journals Journals, id board.BlockID) (*BlockState, uint64, error) {

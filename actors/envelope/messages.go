@@ -19,8 +19,8 @@ import (
 // From: a node with new commits. To: the feed of each other node.
 type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
-// RecentCommits contains the blocks' new commits, so that the jobs node need not read them from the store. The sender's
-// next PublishedBatches has the same placements. To: the jobs node.
+// RecentCommits contains the blocks' new commits, so that other nodes need not read them from the store. The sender's
+// next PublishedBatches has the same placements. To: the block cache of each other node.
 // Releases up to 0.5.0 cannot decode this message, so it is sent only between nodes of the same release.
 type RecentCommits struct{ Commits []store.BlockEntry }
 

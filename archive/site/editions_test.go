@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/artwork"
 	"github.com/placed-board/placed/store"
@@ -50,9 +51,10 @@ func startParty(t *testing.T) *party {
 	p := &party{t: t, writer: storetest.NewWriter(t, st)}
 	p.settings.Store(&board.SettingsRecord{})
 	p.setClosed(false)
-	history := func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) }
+	settings := func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) }
 	p.Library = NewLibrary(Config{
-		Dir: t.TempDir(), Store: st, Past: past.New(st, history, "", 0), Corrections: corrections{}, Groups: &p.groups,
+		Dir: t.TempDir(), Store: st, Past: past.New(st, history.NewRuleCache(st), settings, "", 0),
+		Corrections: corrections{}, Groups: &p.groups,
 		Settings: func() board.SettingsRecord { return *p.settings.Load() },
 	})
 	p.round = p.ClosingWorker().Round

@@ -27,7 +27,8 @@ type Config struct {
 	Dir         string // only a cache
 	Epoch       uint64
 	Store       store.Store
-	Past        *past.Past // draws the films
+	Rules       *history.RuleCache // the node's; optional
+	Past        *past.Past         // draws the films
 	Corrections history.Corrections
 	Groups      Groups
 	Settings    func() board.SettingsRecord // the node's
@@ -69,7 +70,7 @@ func NewLibrary(cfg Config) *Library {
 	log := cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Library{
 		cfg: cfg, ctx: ctx, cancel: cancel,
-		rules:   history.NewRuleCache(cfg.Store),
+		rules:   cmp.Or(cfg.Rules, history.NewRuleCache(cfg.Store)),
 		current: history.NewCurrentEvent(cfg.Store, cfg.Settings),
 		bans:    newBanList(ctx, cfg.Store),
 		files:   &fileChecker{log: log, byRole: map[fileRole]*checkedFile{}},

@@ -27,7 +27,7 @@ func TestLastPlacementsAreFoundInCommitsOfAnySize(t *testing.T) {
 			must(store.Append(t.Context(), st, store.Block(0), version, commit.AppendTo(nil)))
 		}
 		b := pastWithFiles(st, 16, t.TempDir()).newBlock(0)
-		if err := b.update(t.Context()); err != nil || len(b.segments) < 5 {
+		if err := b.update(t.Context(), b.store); err != nil || len(b.segments) < 5 {
 			t.Fatalf("got %d segments, %v", len(b.segments), err)
 		}
 		for n, segment := range b.segments {

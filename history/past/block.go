@@ -49,9 +49,9 @@ type segment struct {
 	Origin history.Origin // of the block's journal up to the last of those commits
 }
 
-// update reads the block's new commits, and stores the checkpoints that are due.
+// update reads the block's new commits from journals, and stores the checkpoints that are due.
 // If the store does not take a checkpoint, the tail grows. Answers then stay correct, but take longer.
-func (b *block) update(ctx context.Context) error {
+func (b *block) update(ctx context.Context, journals store.Journals) error {
 	b.readUpTo = nothingSettled // an error may leave the tail shorter than it was
 	if !b.loaded {
 		if err := b.load(ctx); err != nil {
@@ -59,7 +59,7 @@ func (b *block) update(ctx context.Context) error {
 		}
 	}
 	for {
-		restarted, err := b.readTail(ctx)
+		restarted, err := b.readTail(ctx, journals)
 		if err != nil || !restarted {
 			return err
 		}
@@ -68,9 +68,9 @@ func (b *block) update(ctx context.Context) error {
 
 // readTail adds the new commits to the tail. Whenever the tail is full, it stores a checkpoint.
 // If another process has done that already, it restarts the tail from that checkpoint, and returns early.
-func (b *block) readTail(ctx context.Context) (restarted bool, err error) {
+func (b *block) readTail(ctx context.Context, journals store.Journals) (restarted bool, err error) {
 	storeRefused := false
-	for commit, err := range store.ScanCommits(ctx, b.store, b.id, b.tail.Version+1) {
+	for commit, err := range store.ScanCommits(ctx, journals, b.id, b.tail.Version+1) {
 		if err != nil {
 			return false, fmt.Errorf("%v: %w", store.Block(b.id), err)
 		}
@@ -191,7 +191,8 @@ func (b *block) originOf(ctx context.Context, version uint64) (history.Origin, e
 
 // replay returns a state of the block that includes at least the tail.
 func (b *block) replay(ctx context.Context) (*store.BlockState, error) {
-	return store.ReplayBlockTo(ctx, b.store, b.id, b.tail.Version)
+	state, _, err := store.ReplayBlockTo(ctx, b.store, b.id, b.tail.Version)
+	return state, err
 }
 
 // eachPlacement visits the placements of the commits after one version, up to and including another.

@@ -17,12 +17,16 @@ const unpainted = 0
 
 // Fingerprints returns a fingerprint for each block that overlaps a valid rectangle, and had been painted by a time.
 // It changes if the block's public picture of that time changes, and rarely otherwise. settled is as in BoardAt.
+// In a cluster, a time that is not settled may lack the placements of the last moment, like Span.
 //
 // Cost: like BoardAt, but it plays no clip.
 func (p *Past) Fingerprints(
 	ctx context.Context, atMs int64, area board.Rect,
 ) (fingerprints map[board.BlockID]uint64, settled bool, err error) {
-	q, err := p.newPublicQuery(ctx, atMs, area)
+	if err := p.checkRule(ctx, atMs); err != nil {
+		return nil, false, err
+	}
+	q, err := p.newQuickQuery(ctx, atMs, area)
 	if err != nil {
 		return nil, false, err
 	}
@@ -52,7 +56,7 @@ func (p *Past) BlocksAt(
 	ctx context.Context, atMs int64, ids []board.BlockID,
 	visit func(id board.BlockID, fingerprint uint64, chunks []board.PastChunk),
 ) error {
-	q := &query{atMs: atMs, blocks: ids, watermark: p.lastWatermark(), readers: p.readers}
+	q := &query{atMs: atMs, blocks: ids, onlySeen: true, readers: p.readers}
 	if !p.store.Capabilities().Shared {
 		q.readers = 1 // so a caller that pauses in visit pauses all of the work
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -20,7 +21,7 @@ func TestIndexFilesAreSavedGradually(t *testing.T) {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
-	p := New(st, settings, cacheDir, 1)
+	p := New(st, history.NewRuleCache(st), settings, cacheDir, 1)
 	p.step = savesPerTail // each placement makes an index file outdated
 	must(publicAt(t.Context(), p, e.NowMs))
 	if got := len(filesIn(cacheDir)); got != indexSavesMax {

@@ -2,7 +2,6 @@ package past
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"sync"
 	"sync/atomic"
@@ -22,24 +21,25 @@ const (
 	queryReadersMax = 4
 )
 
-// SettingsHistory returns every version of the board's settings, oldest first.
-type SettingsHistory func(context.Context) ([]board.SettingsRecord, error)
-
 // Past draws past boards from the journals. It also offers the times of films, and heat maps.
 // It is safe for concurrent use.
 type Past struct {
 	history.Sampler
 	*heat.Maps
 
-	store     history.Store
-	settings  SettingsHistory
-	now       func() time.Time
-	step      int // placements between two checkpoints
-	readers   int // blocks that are read at once
-	rules     *history.RuleCache
-	affected  *affectedCache
-	files     *files
-	watermark atomic.Pointer[watermark] // the last one found, or nil
+	store    history.Store
+	seen     history.Store // the view store.Follower.Seen if follows is set, and otherwise store itself
+	follows  bool          // the store is a store.Follower, as on a node of a cluster
+	settings SettingsHistory
+	now      func() time.Time
+	step     int // placements between two checkpoints
+	readers  int // blocks that are read at once
+	rules    *history.RuleCache
+	affected *affectedCache
+	files    *files
+
+	watermark     atomic.Pointer[watermark]     // the last one found, or nil
+	knownSettings atomic.Pointer[knownSettings] // the last ones read, or nil
 
 	mu     sync.Mutex // guards blocks
 	blocks map[board.BlockID]*block
@@ -47,33 +47,45 @@ type Past struct {
 
 // New returns the past of the board in a store. It writes only checkpoints there.
 // cacheDir is the node's cache folder, or empty to keep no files. epoch is that of the board.
-func New(st history.Store, settings SettingsHistory, cacheDir string, epoch uint64) *Past {
+func New(st history.Store, rules *history.RuleCache, settings SettingsHistory, cacheDir string, epoch uint64) *Past {
 	p := &Past{
 		store:    st,
+		seen:     st,
 		settings: settings,
 		now:      time.Now,
 		step:     checkpointStep,
 		readers:  localReaders,
-		rules:    history.NewRuleCache(st),
+		rules:    rules,
 		files:    newFiles(st, cacheDir, epoch),
 		blocks:   map[board.BlockID]*block{},
 	}
 	if st.Capabilities().Shared {
 		p.readers = sharedReaders
 	}
+	if follower, ok := st.(store.Follower); ok {
+		p.seen = follower.Seen()
+		p.follows = true
+	}
 	p.affected = &affectedCache{store: st, rules: p.rules, now: func() time.Time { return p.now() }}
 	p.Sampler = history.Sampler{Store: st, Rules: p.rules, Readers: p.readers}
-	p.Maps = &heat.Maps{Store: st, Rules: p.rules, VersionBefore: p.versionBefore}
+	p.Maps = &heat.Maps{Store: p.seen, Rules: p.rules, VersionBefore: p.versionBefore}
 	return p
 }
 
 // Span returns the time range of the current event (see history.Rule.EventTimes). ok is false if it has no placements.
+// In a cluster, it may lack the placements of the last moment, like the node's copy of the board.
 func (p *Past) Span(ctx context.Context) (firstMs, lastMs int64, ok bool, err error) {
 	rule, err := p.rules.Current(ctx)
 	if err != nil {
 		return 0, 0, false, err
 	}
-	return rule.EventTimes(ctx, p.store)
+	return rule.EventTimes(ctx, p.seen)
+}
+
+// FilmTimes is history.Sampler.FilmTimes for the placements that Span covers.
+func (p *Past) FilmTimes(ctx context.Context, fromMs, toMs int64, limit int) ([]int64, error) {
+	sampler := history.Sampler{Store: p.seen, Rules: p.rules, Readers: p.readers}
+	return sampler.FilmTimes(ctx, fromMs, toMs, limit)
 }
 
 // RuleVersion returns the Version of the current history.Visibility. An error wraps board.ErrRollbacksUnknown.
@@ -83,18 +95,6 @@ func (p *Past) RuleVersion(ctx context.Context) (int, error) {
 		return 0, err
 	}
 	return visibility.Version(), nil
-}
-
-// SettingsAt returns the settings that were active at a time.
-func (p *Past) SettingsAt(ctx context.Context, atMs int64) (board.Settings, error) {
-	records, err := p.settings(ctx)
-	if err != nil {
-		return board.Settings{}, fmt.Errorf("history: read the settings: %w", err)
-	}
-	if len(records) == 0 {
-		return board.Settings{}, fmt.Errorf("history: read the settings: no version: %w", store.ErrNotFound)
-	}
-	return history.SettingsAt(records, atMs), nil
 }
 
 // BoardAt draws the public board at a time. It visits the painted chunks of the blocks that overlap a valid rectangle.
@@ -109,7 +109,10 @@ func (p *Past) SettingsAt(ctx context.Context, atMs int64) (board.Settings, erro
 func (p *Past) BoardAt(
 	ctx context.Context, atMs int64, area board.Rect, visit func(board.PastChunk),
 ) (settled bool, err error) {
-	q, err := p.newPublicQuery(ctx, atMs, area)
+	if err := p.checkRule(ctx, atMs); err != nil {
+		return false, err
+	}
+	q, err := p.newQuery(ctx, atMs, area)
 	if err != nil {
 		return false, err
 	}
@@ -167,7 +170,7 @@ func (p *Past) Pictures(ctx context.Context, area board.Rect, timesMs []int64) i
 
 // versionBefore is the heat.VersionFinder of the heat maps.
 func (p *Past) versionBefore(ctx context.Context, id board.BlockID, atMs int64) (version uint64, err error) {
-	err = p.withBlock(ctx, id, atMs, nothingSettled, func(b *block) error {
+	err = p.withBlock(ctx, &query{atMs: atMs, onlySeen: true}, id, func(b *block) error {
 		version = b.versionBefore(atMs)
 		return nil
 	})

@@ -25,7 +25,7 @@ func newTestPast(st history.Store, nowMs int64) *Past {
 	first.Width, first.Height = 200, 200
 	second := first
 	second.Width, second.Height, second.AtMs = 150, 150, 20_000
-	p := New(st, func(context.Context) ([]board.SettingsRecord, error) {
+	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{first, second}, nil
 	}, "", 0)
 	p.now = func() time.Time { return time.UnixMilli(nowMs) }
@@ -199,7 +199,7 @@ func TestPastOfALargeBoard(t *testing.T) {
 	storetest.CommitPlacements(t, st, historytest.RandomPlacements(10))
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
-	p := New(st, func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0)
+	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0)
 	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.blocks) != 0 {
 		t.Errorf("%d blocks were read for an empty area, %v", len(p.blocks), err)
 	}
@@ -287,7 +287,7 @@ func TestBoardsStopLongBeforeTheDiskIsFull(t *testing.T) {
 	for health, want := range map[*store.Health]bool{
 		{}: true, {FreeBytes: boardsFreeMin}: true, {FreeBytes: boardsFreeMin - 1}: false, {LowSpace: true}: false,
 	} {
-		if got := New(storeWithHealth{mem.New(), *health}, nil, t.TempDir(), 1).HasSpace(t.Context()); got != want {
+		if got := New(storeWithHealth{mem.New(), *health}, nil, nil, t.TempDir(), 1).HasSpace(t.Context()); got != want {
 			t.Errorf("%+v: got %v", health, got)
 		}
 	}

@@ -19,6 +19,7 @@ type query struct {
 	atMs      int64
 	blocks    []board.BlockID
 	watermark watermark // found before any of the blocks is read
+	onlySeen  bool      // read only the commits that the node has seen. The watermark is then nothingSettled
 	readers   int       // blocks that are read at once
 }
 
@@ -39,13 +40,26 @@ func (p *Past) newQuery(ctx context.Context, atMs int64, area board.Rect) (*quer
 	return &query{atMs: atMs, blocks: blocks, watermark: mark, readers: min(p.readers, queryReadersMax)}, nil
 }
 
-// newPublicQuery is like newQuery, but reads the rule first.
-// So if the store is unreachable, the error wraps board.ErrRollbacksUnknown.
-func (p *Past) newPublicQuery(ctx context.Context, atMs int64, area board.Rect) (*query, error) {
-	if _, err := p.rules.Current(ctx); err != nil {
-		return nil, boardError(atMs, err)
+// newQuickQuery is like newQuery. But if a new watermark is not worth its cost, it returns a query for the commits
+// that the node has seen. Such a query makes no request to find the journals' ends, and is never settled.
+func (p *Past) newQuickQuery(ctx context.Context, atMs int64, area board.Rect) (*query, error) {
+	if !p.follows || p.worthSettling(atMs) {
+		return p.newQuery(ctx, atMs, area)
 	}
-	return p.newQuery(ctx, atMs, area)
+	blocks, err := history.BlocksOf(ctx, p.seen, area)
+	if err != nil {
+		return nil, err
+	}
+	return &query{atMs: atMs, blocks: blocks, onlySeen: true, readers: min(p.readers, queryReadersMax)}, nil
+}
+
+// checkRule reads the rule. Public queries call it first, so that the error wraps board.ErrRollbacksUnknown if the
+// store is unreachable.
+func (p *Past) checkRule(ctx context.Context, atMs int64) error {
+	if _, err := p.rules.Current(ctx); err != nil {
+		return boardError(atMs, err)
+	}
+	return nil
 }
 
 func boardError(atMs int64, err error) error {
@@ -89,7 +103,7 @@ func (p *Past) run(
 	return worker.InParallel(q.readers, len(q.blocks), func(i int) error {
 		id := q.blocks[i]
 		var result blockResult
-		err := p.withBlock(ctx, id, q.atMs, q.watermark, func(b *block) (err error) {
+		err := p.withBlock(ctx, q, id, func(b *block) (err error) {
 			result, err = read(b)
 			if b.indexOutdated && indexSaves.Add(1) <= indexSavesMax {
 				b.saveIndex(ctx)
@@ -106,16 +120,17 @@ func (p *Past) run(
 	})
 }
 
-// withBlock calls use with a locked block that has read all placements up to atMs.
-// mark must have been found before the call.
-func (p *Past) withBlock(
-	ctx context.Context, id board.BlockID, atMs int64, mark watermark, use func(*block) error,
-) error {
+// withBlock calls use with a locked block that has read all placements up to the query's time.
+func (p *Past) withBlock(ctx context.Context, q *query, id board.BlockID, use func(*block) error) error {
 	b := p.block(id)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.readUpTo.includes(atMs, p.now()) {
-		if err := b.update(ctx); err != nil {
+	if !b.readUpTo.includes(q.atMs, p.now()) {
+		journals, mark := p.store, q.watermark
+		if q.onlySeen {
+			journals, mark = p.seen, b.readUpTo
+		}
+		if err := b.update(ctx, journals); err != nil {
 			return err
 		}
 		b.readUpTo = mark

@@ -21,17 +21,24 @@ const (
 	otherNodesInterval = 10 * time.Minute
 	// prepareTimeMax is how long each round may spend on missing clips, as after an upgrade or a restore.
 	prepareTimeMax = 5 * time.Second
+	// sliderStops is how many times the page's slider asks for. A shorter film needs only some of the same commits.
+	sliderStops = 64
 )
 
 // Worker returns the work of keeping checkpoints, clips and patches current, so that no request reads a long journal.
 //
 // In a cluster, the node that runs the jobs writes the checkpoints soon after they are due.
-// The others catch up less often, so that more nodes cost the store few more requests.
+// The others catch up less often, so that they find those checkpoints written. Each node warms up as soon as it starts.
 func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	var caughtUpAt time.Time
 	round := func(ctx context.Context) error {
 		if !runsJobs() && p.now().Sub(caughtUpAt) < otherNodesInterval {
 			return nil
+		}
+		if p.follows && caughtUpAt.IsZero() {
+			if err := p.warmUp(ctx); err != nil {
+				return err
+			}
 		}
 		if err := p.catchUp(ctx); err != nil {
 			return err
@@ -39,13 +46,27 @@ func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 		caughtUpAt = p.now()
 		return nil
 	}
-	return worker.Worker{
+	w := worker.Worker{
 		Name:   "checkpoints",
 		Outage: "past boards and the heat map are not prepared, so they load slowly",
 		Delay:  checkpointInterval,
 		Every:  checkpointInterval,
 		Round:  round,
 	}
+	if p.follows {
+		w.Delay = 0
+	}
+	return w
+}
+
+// warmUp makes the reads that a visitor causes by opening the history, so that the node has their results in memory.
+func (p *Past) warmUp(ctx context.Context) error {
+	firstMs, lastMs, hasPlacements, err := p.Span(ctx)
+	if err != nil || !hasPlacements {
+		return err
+	}
+	_, err = p.FilmTimes(ctx, firstMs, lastMs, sliderStops)
+	return err
 }
 
 // catchUp brings all blocks of the board up to date. It then prepares the heat map and missing clips.
@@ -138,7 +159,7 @@ func WriteCheckpoints(ctx context.Context, st store.Store, cacheDir string) erro
 		return err
 	}
 	var noSettings SettingsHistory // checkpoints do not depend on the settings
-	p := New(st, noSettings, cacheDir, meta.Epoch)
+	p := New(st, history.NewRuleCache(st), noSettings, cacheDir, meta.Epoch)
 	readers := max(p.readers, runtime.GOMAXPROCS(0))
 	return worker.InParallel(readers, len(ids), func(i int) error { return p.newBlock(ids[i]).writeAll(ctx) })
 }
@@ -146,7 +167,7 @@ func WriteCheckpoints(ctx context.Context, st store.Store, cacheDir string) erro
 // writeAll writes all checkpoints and files of a block that no other goroutine uses.
 func (b *block) writeAll(ctx context.Context) error {
 	defer b.saveIndex(ctx)
-	if err := b.update(ctx); err != nil {
+	if err := b.update(ctx, b.store); err != nil {
 		return err
 	}
 	for {

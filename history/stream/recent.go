@@ -37,8 +37,8 @@ type Recent struct {
 }
 
 // NewRecent returns a Recent for the board in a store.
-func NewRecent(st history.Reader) *Recent {
-	return &Recent{store: st, rules: history.NewRuleCache(st), next: 1, perSecond: map[int64]int{}}
+func NewRecent(st history.Reader, rules *history.RuleCache) *Recent {
+	return &Recent{store: st, rules: rules, next: 1, perSecond: map[int64]int{}}
 }
 
 // Read returns the players' placements of the minutes before nowMs. That time must not go back by much between calls.

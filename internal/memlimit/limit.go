@@ -67,6 +67,10 @@ func (l Limit) StoreCacheBytes() int64 { return l.share(16, 256<<20, 64<<20) }
 // MemTableBytes returns the size of a write buffer of the embedded store, which usually has two.
 func (l Limit) MemTableBytes() int64 { return l.share(32, 64<<20, 64<<20) }
 
+// BlockCacheBytes returns the size of the cache of the blocks' commits. Only a node on Cassandra has one. It gets the
+// share of the limit that the embedded store's cache and write buffers would take.
+func (l Limit) BlockCacheBytes() int64 { return l.share(8, 512<<20, 128<<20) }
+
 // GarbageBytes returns how much garbage may pile up to make collections rarer.
 func (l Limit) GarbageBytes() int64 { return l.share(4, 256<<20, 256<<20) }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/recent"
+	"github.com/placed-board/placed/store/blockcache"
 )
 
 // State is what the parts of a node share. It is safe for concurrent use.
@@ -40,8 +40,9 @@ type State struct {
 	Panics   *Panics
 	Ctx      context.Context // ends when the node stops
 
-	// Recent caches the blocks' newest commits, so that the node need not read them from Cassandra. See Cached.
-	Recent recent.Commits
+	// BlockCache keeps the blocks' commits and snapshots. It is nil unless the store is Cassandra: the embedded store,
+	// which edges read too, has a cache of its own. See Cached.
+	BlockCache *blockcache.Cache
 
 	// Actors and sessions keep these fields up to date, so that other code can read them without sending a message.
 	Users               atomic.Int64  // user actors alive
@@ -104,13 +105,10 @@ func (l *LogLimiter) Allow() bool {
 	return partition.Elapsed(nowMs, loggedMs, FailureLogMs) && l.loggedMs.CompareAndSwap(loggedMs, nowMs)
 }
 
-// Cached wraps st, so that reads look for the blocks' commits in s.Recent first. Unless the store is Cassandra, Cached
-// returns st unchanged: the embedded store, which edges read too, has a cache of its own.
+// Cached returns a view of st that reads through s.BlockCache, or st itself if the node has no such cache.
 func (s *State) Cached(st store.Store) store.Store {
-	// Only a cluster of equal nodes shares its store, and that store is Cassandra.
-	onCassandra := s.Self.Shared && s.Role == RolePeer
-	if !onCassandra {
+	if s.BlockCache == nil {
 		return st
 	}
-	return s.Recent.View(st)
+	return s.BlockCache.View(st)
 }

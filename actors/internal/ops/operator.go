@@ -51,7 +51,8 @@ func NewOperator(
 	n *node.State, r *router.Router, peers *membership.Peers, health *membership.Health, reader *query.Reader,
 ) *Operator {
 	return &Operator{
-		node: n, router: r, peers: peers, health: health, reader: reader, recent: stream.NewRecent(n.Store),
+		node: n, router: r, peers: peers, health: health, reader: reader,
+		recent: stream.NewRecent(n.Store, reader.PublicRule()),
 	}
 }
 

@@ -20,7 +20,7 @@ func (o *Operator) Painters(ctx context.Context, q board.PaintersQuery) (_ board
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
-	found, err := painters.List(ctx, o.node.Store, jobs, q)
+	found, err := painters.List(ctx, o.node.Cached(o.node.Store), jobs, q)
 	if err != nil {
 		return board.Painters{}, fmt.Errorf("actors: %w", err)
 	}
@@ -33,7 +33,7 @@ func (o *Operator) Changes(ctx context.Context, rect board.Rect, sinceMs, untilM
 	if err != nil {
 		return nil, fmt.Errorf("actors: %w", err)
 	}
-	return painters.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+	return painters.Changes(ctx, o.node.Cached(o.node.Store), jobs, rect, sinceMs, untilMs)
 }
 
 // ChangesWithoutRemoval returns what Changes would return if one removal had not happened. removal is the ID of that
@@ -46,7 +46,7 @@ func (o *Operator) ChangesWithoutRemoval(
 		return nil, fmt.Errorf("actors: %w", err)
 	}
 	jobs = slices.DeleteFunc(jobs, func(job store.Job) bool { return job.Bulk == removal })
-	return painters.Changes(ctx, o.node.Store, jobs, rect, sinceMs, untilMs)
+	return painters.Changes(ctx, o.node.Cached(o.node.Store), jobs, rect, sinceMs, untilMs)
 }
 
 // RecentChanges returns the players' placements on the whole board, in the last few minutes before nowMs.

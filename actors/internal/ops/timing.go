@@ -12,5 +12,5 @@ import (
 // it lists the busiest players instead. painters.Timing has the details.
 func (o *Operator) Timing(ctx context.Context, user board.UserID) (timing.Comparison, error) {
 	nowMs, _ := o.node.Clock.Now()
-	return painters.Timing(ctx, o.node.Store, user, nowMs)
+	return painters.Timing(ctx, o.node.Cached(o.node.Store), user, nowMs)
 }

@@ -49,7 +49,7 @@ func (r *Reader) JobsNode() string { return r.router.Ownership.ShardOwner(board.
 // RunsJobs reports whether this node is the jobs node, which owns the ops shard.
 func (r *Reader) RunsJobs() bool { return r.router.OwnsShard(board.OpsShard) }
 
-// Cached returns a view of the board's store that reads the blocks' commits from the node's memory where it can.
+// Cached returns a view of the board's store that reads the blocks' commits from the node's memory, if it can.
 func (r *Reader) Cached(st store.Store) store.Store { return r.node.Cached(st) }
 
 // FrameNumber returns the number of the feed's newest frame.

@@ -191,7 +191,7 @@ func (r *Reader) AnyTileHistory(
 // pagesOfTile returns a function that reads one page of a tile's history, newest first, including hidden placements.
 func (r *Reader) pagesOfTile(ctx context.Context, p board.Point) history.Pages {
 	return func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-		return history.OfTile(ctx, r.node.Store, p, from, limit)
+		return history.OfTile(ctx, r.node.Cached(r.node.Store), p, from, limit)
 	}
 }
 
@@ -211,7 +211,7 @@ func (r *Reader) UserHistory(
 		query.From = board.NewestIn(row.LastApplied)
 	}
 	pages := func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-		return history.OfUser(ctx, r.node.Store, user, from, limit)
+		return history.OfUser(ctx, r.node.Cached(r.node.Store), user, from, limit)
 	}
 	items, next, err := r.readPage(ctx, pages, query)
 	return items, next, r.reportStoreError("user_history", partition, err)

@@ -45,6 +45,10 @@ func NewReader(n *node.State, r *router.Router, peers *membership.Peers, health 
 	return &Reader{node: n, router: r, peers: peers, health: health, publicRule: history.NewRuleCache(n.Store)}
 }
 
+// PublicRule returns the node's cache of the rule that decides which placements are public. The node's services share
+// it, because each cache checks the store for new jobs.
+func (r *Reader) PublicRule() *history.RuleCache { return r.publicRule }
+
 // Settings returns the newest settings of this node.
 func (r *Reader) Settings() board.SettingsRecord {
 	return r.node.Rules().Record // Rules wraps the settings for the actors; it has nothing to do with publicRule

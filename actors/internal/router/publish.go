@@ -29,7 +29,7 @@ const (
 type unpublished struct {
 	mu      sync.Mutex                 // guards the fields below
 	batches []feed.PlacementsPublished // one batch for each commit
-	commits []store.BlockEntry         // the journal entries of the batches, for the jobs node
+	commits []store.BlockEntry         // the journal entries of the batches
 	counts  []feed.BlockCount          // the placement counts of the blocks that PublishImages has published
 	tiles   int                        // the number of placements in batches
 }
@@ -40,10 +40,7 @@ type unpublished struct {
 func (r *Router) Publish(e region.Publish) {
 	m := feed.PlacementsPublished(e.Message)
 	commit := store.BlockEntry{CommitRef: board.CommitRef{Block: m.Block, Version: m.Version}, Value: e.JournalRow}
-	// Only a shared store needs the cache of recent commits. The embedded store has a cache of its own.
-	if r.node.Self.Shared && r.OwnsShard(board.OpsShard) {
-		r.node.Recent.Add(commit) // this is the jobs node, whose event stream and rankings read every commit
-	}
+	r.cacheCommits(commit)
 	if r.node.Network != nil {
 		queued := r.unpublished.add(m, commit)
 		if !queued {
@@ -109,7 +106,7 @@ func (r *Router) PublishImages(e region.PublishImages) {
 func (r *Router) PublishToPeers() {
 	batches, commits, counts := r.unpublished.take()
 	if len(batches) > 0 {
-		// The commits go first, so that the jobs node has them in memory when its feed learns of their placements.
+		// The commits go first, so that a node has them in memory when its feed learns of their placements.
 		r.shareCommits(commits)
 		r.ToPeers(envelope.PublishedBatches{Batches: batches})
 	}
@@ -118,13 +115,19 @@ func (r *Router) PublishToPeers() {
 	}
 }
 
-// shareCommits sends commits to the jobs node, which otherwise has to read them from the store. It sends nothing if the
-// jobs node runs another release, which might not be able to decode the message.
+// shareCommits sends commits to the other nodes' block caches. It leaves out nodes that run another release, which
+// might not be able to decode the message.
 func (r *Router) shareCommits(commits []store.BlockEntry) {
-	self, jobsNode := r.node.Self.Address, r.Ownership.ShardOwner(board.OpsShard)
-	members := r.node.Network.Members()
-	if jobsNode != "" && jobsNode != self && versionOf(members, jobsNode) == versionOf(members, self) {
-		r.node.Network.Send(jobsNode, envelope.Encode(envelope.RecentCommits{Commits: commits}))
+	if r.node.BlockCache == nil {
+		return
+	}
+	self, members := r.node.Self.Address, r.node.Network.Members()
+	ownVersion := versionOf(members, self)
+	encoded := envelope.Encode(envelope.RecentCommits{Commits: commits})
+	for _, member := range members {
+		if member.Address != self && member.Version == ownVersion {
+			r.node.Network.Send(member.Address, encoded)
+		}
 	}
 }
 
@@ -136,6 +139,27 @@ func versionOf(members []node.MemberInfo, address string) string {
 		}
 	}
 	return ""
+}
+
+// cacheCommits adds confirmed commits to the block cache, if the node has one.
+func (r *Router) cacheCommits(commits ...store.BlockEntry) {
+	if r.node.BlockCache != nil {
+		r.node.BlockCache.Add(commits...)
+	}
+}
+
+// ToFeed delivers a message to this node's feed. It also tells the block cache which versions the feed gets. So the
+// cache knows where the journals end, even if it has missed their commits.
+func (r *Router) ToFeed(message feed.Message) {
+	if cache := r.node.BlockCache; cache != nil {
+		switch m := message.(type) {
+		case feed.PlacementsPublished:
+			cache.See(m.Block, m.Version)
+		case feed.BlockImages:
+			cache.See(m.Block, m.Version)
+		}
+	}
+	r.node.Env.Send(r.Local.Feed, message)
 }
 
 // ToPeers sends a message to every other member.

@@ -32,7 +32,7 @@ func (r *Router) Receive(message any) {
 			r.ToFeed(batch)
 		}
 	case envelope.RecentCommits:
-		r.node.Recent.Add(m.Commits...)
+		r.cacheCommits(m.Commits...)
 	case feed.BlockImages:
 		r.ToFeed(m)
 	case region.GetImages:

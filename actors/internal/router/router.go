@@ -230,9 +230,6 @@ func (r *Router) ForwardIfNotOwner(shard int, m user.Addressed) bool {
 	return true
 }
 
-// ToFeed delivers a message to this node's feed.
-func (r *Router) ToFeed(message feed.Message) { r.node.Env.Send(r.Local.Feed, message) }
-
 // ToSubscriber delivers a message to one subscriber of this node.
 func (r *Router) ToSubscriber(index int, message feed.SubscriberMessage) {
 	r.node.Env.Send(r.Local.Subscribers[index], message)

@@ -16,10 +16,11 @@ func (s *Calls) LoadBlock(to *actor.PID, id board.BlockID, generation uint64) {
 		loaded := region.BlockLoaded{Block: id, Generation: generation}
 		ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 		defer cancel()
-		head, err := s.node.Store.Head(ctx, store.Block(id))
+		st := s.node.Cached(s.node.Store)
+		head, err := st.Head(ctx, store.Block(id))
 		if err == nil {
 			loaded.Head = head
-			loaded.State, loaded.SnapshotVersion, err = store.ReplayBlock(ctx, s.node.Store, id)
+			loaded.State, loaded.SnapshotVersion, err = store.ReplayBlockTo(ctx, st, id, head.Version)
 		}
 		if err != nil {
 			s.node.StoreFailed("load_block", store.Block(id).String(), err)
@@ -45,7 +46,7 @@ func (s *Calls) CheckHead(to *actor.PID, id board.BlockID, generation uint64) {
 // WriteSnapshot stores a block's snapshot, and sends region.SnapshotDone to a region.
 func (s *Calls) WriteSnapshot(to *actor.PID, id board.BlockID, snapshot store.Snapshot) {
 	s.call(s.blockCalls, to, func() any {
-		err := s.node.Store.PutSnapshot(s.node.Ctx, id, snapshot)
+		err := s.node.Cached(s.node.Store).PutSnapshot(s.node.Ctx, id, snapshot)
 		if err != nil {
 			s.node.StoreFailed("put_snapshot", store.Block(id).String(), err)
 		}
@@ -70,7 +71,7 @@ func (s *Calls) ListBlocks() ([]board.BlockID, bool) {
 func (s *Calls) ReadBlock(id board.BlockID) (*store.BlockState, bool) {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
-	state, _, err := store.ReplayBlock(ctx, s.node.Store, id)
+	state, _, err := store.ReplayBlock(ctx, s.node.Cached(s.node.Store), id)
 	if err != nil {
 		s.node.StoreFailed("load_block", store.Block(id).String(), err)
 	}

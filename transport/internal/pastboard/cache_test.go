@@ -48,7 +48,7 @@ func (n *node) restart() {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: n.settings}}, nil
 	}
-	n.Past = past.New(n.Event.Store, settings, "", 1)
+	n.Past = past.New(n.Event.Store, history.NewRuleCache(n.Event.Store), settings, "", 1)
 	n.cache = New(n, n, func() uint64 { return 1 })
 }
 

@@ -54,6 +54,7 @@ func (n *Node) actorsConfig() actors.Config {
 	config.Store, config.Logger, config.Metrics = n.wrappedStore, n.log, n.metrics
 	config.Board, config.Version, config.Commit = n.config.NewBoard, n.config.Version, n.config.Commit
 	config.Roster, _ = n.store.(store.Roster)
+	config.Memory = n.config.Memory
 	config.CrashPoint = n.deps.CrashPoint
 	if n.deps.Clock != nil {
 		config.Clock = n.deps.Clock
