@@ -17,7 +17,7 @@ func (p Partition) Valid() bool {
 		return p.Index < board.Shards
 	case ClassBlock, ClassCheckpoints:
 		return board.BlockID(p.Index).Valid()
-	case ClassSettings, ClassPeople, ClassBanIndex, ClassEvents, ClassGroups:
+	case ClassSettings, ClassPeople, ClassBanIndex, ClassEvents, ClassGroups, ClassNamedUsers:
 		return p.Index == 0
 	case ClassClaims:
 		return p == Claims(uint8(p.Index-claimsFirst))
@@ -27,13 +27,19 @@ func (p Partition) Valid() bool {
 
 // IsJournal reports whether the partition keeps every commit's row forever instead of rows replaced by key.
 func (p Partition) IsJournal() bool {
-	return p.Class >= ClassBlock && p.Class <= ClassBanIndex || p.Class == ClassEvents || p.Class == ClassGroups
+	switch p.Class {
+	case ClassBlock, ClassSettings, ClassPeople, ClassCheckpoints, ClassBanIndex, ClassEvents, ClassGroups, ClassNamedUsers:
+		return true
+	}
+	return false
 }
 
 // ChangesBoard reports whether the commit holds something that a node could not work out again from the earlier ones.
 func (c *Commit) ChangesBoard() bool {
 	switch c.Partition.Class {
 	case ClassBlock, ClassCheckpoints, ClassBanIndex, ClassEvents: // these follow from the commits of the shards
+		return false
+	case ClassNamedUsers: // the commit of the user's row follows
 		return false
 	}
 	return !c.Upkeep

@@ -36,6 +36,9 @@ const (
 	ClassClaims      Class = 7 // rows with the names that players have claimed (package people), and the parts of blobs
 	ClassEvents      Class = 8 // a journal of all blocks' placements in one order, derived from the blocks' journals
 	ClassGroups      Class = 9 // a journal of groups, their templates and their followers
+
+	// ClassNamedUsers is a journal of the users who are about to get a name. Only running nodes need it, so copies omit it.
+	ClassNamedUsers Class = 10
 )
 
 // Partition identifies a part of the store with a version of its own, which only conditional commits change.
@@ -74,6 +77,9 @@ func Events() Partition { return Partition{Class: ClassEvents} }
 // Groups returns the partition of package people/groups.
 func Groups() Partition { return Partition{Class: ClassGroups} }
 
+// NamedUsers returns the partition of package people/internal/named.
+func NamedUsers() Partition { return Partition{Class: ClassNamedUsers} }
+
 // String returns the partition's name, as "shard/17".
 func (p Partition) String() string {
 	switch p.Class {
@@ -93,6 +99,8 @@ func (p Partition) String() string {
 		return "events"
 	case ClassGroups:
 		return "groups"
+	case ClassNamedUsers:
+		return "named-users"
 	case ClassClaims:
 		return fmt.Sprintf("claims/%d", int(p.Index)-claimsFirst)
 	}

@@ -34,7 +34,9 @@ const (
 // The last column erases Ann, Calm, Raider and Troll. The test uses no sign-in provider, so it creates no account.
 var storedStates = []storedState{
 	{
-		row: "names, links and accounts", stores: "ClassPeople ClassClaims UserPrefix NamePrefix LinkPrefix AccountPrefix people:claimed people:relinked",
+		row: "names, links and accounts",
+		stores: "ClassPeople ClassClaims ClassNamedUsers UserPrefix NamePrefix LinkPrefix AccountPrefix " +
+			"people:claimed people:relinked",
 		create: func(b *usedBoard, a age) { b.join("Ann", a) },
 		exists: func(b *usedBoard, a age) bool { return b.lists("people list", "Ann", a) },
 	},

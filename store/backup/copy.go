@@ -42,7 +42,8 @@ type copier struct {
 	done, total int64
 }
 
-// copyBoard copies everything but the board's description and the event journal, which nodes start anew. Nodes may serve the source meanwhile.
+// copyBoard copies everything but the board's description, and the journals of events and of named users, which nodes
+// start anew. Nodes may serve the source meanwhile.
 // The copy then has all that was acknowledged before the call, and keeps the invariants. The order of the steps matters: ADR 0028 explains it.
 //
 // If the source does not change, each run loads the same parts. So a second run completes an interrupted one.

@@ -25,6 +25,7 @@ var purposeOfClass = map[store.Class]string{
 	store.ClassClaims:      "names-and-networks",
 	store.ClassEvents:      "event-stream",
 	store.ClassGroups:      "groups",
+	store.ClassNamedUsers:  "named-users",
 }
 
 // purposeHealth is the purpose of the requests about no partition. Nearly all of them are probes, or use the roster.

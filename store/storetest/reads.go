@@ -147,7 +147,10 @@ func testJournal(t *testing.T, o Opener) {
 
 func testOtherJournals(t *testing.T, o Opener) {
 	s := open(t, o)
-	for _, p := range []store.Partition{store.Settings(), store.People(), store.BanIndex(), store.Checkpoints(0), store.Events(), store.Groups()} {
+	for _, p := range []store.Partition{
+		store.Settings(), store.People(), store.BanIndex(), store.Checkpoints(0), store.Events(), store.Groups(),
+		store.NamedUsers(),
+	} {
 		for v := uint64(1); v <= 3; v++ {
 			mustApply(t, s, &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: v}, Rows: []store.Row{{Value: journalValue(v, v)}}})
 		}
