@@ -55,7 +55,7 @@ func carryClaims(
 	defer s.Close()
 	c := claimCarrier{
 		source:     source,
-		sourceRows: rows.NewTable(source, rows.CachedDefault),
+		sourceRows: rows.NewTable(source, rows.CachedDefault, nil),
 		unreadable: unreadable,
 		target:     target,
 		rows:       s.Directory.rows,

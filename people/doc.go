@@ -16,6 +16,7 @@
 // Entries are stored in two places (ADR 0023):
 //
 //   - Rows hold what players claim (internal/rows). Nodes read them on demand, so their number has no limit.
+//     On Cassandra, each node knows which users may have a row (internal/named), and reads none for the others.
 //     A board whose level release 0.2.0 can read has no rows, and keeps claims in the journal.
 //   - The journal holds everything else (internal/event). Every node applies its events to a registry in memory
 //     (internal/registry), and hears of new events within a second.

@@ -42,7 +42,7 @@ func TestHoldBindsNodesThatRunAlready(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * journal.PollEvery)
-		if got := idle.Level.Report(); got.HeldFor != "" || got.OldestRelease != "0.6.0" || len(got.Waiting) > 0 {
+		if got := idle.Level.Report(); got.HeldFor != "" || got.OldestRelease != "0.7.0" || len(got.Waiting) > 0 {
 			t.Errorf("after the upgrade, the idle node reports %+v", got)
 		}
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/gate"
 	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/people/internal/named"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/people/reports"
@@ -35,6 +36,12 @@ type Config struct {
 	// CachedRows is how many rows the node keeps in memory; 0 means the default.
 	// Beyond that, it evicts the least recently used.
 	CachedRows int
+	// TrackNamedUsers makes the node keep the set of users who may have a row, and so saves the reads for all others.
+	// It raises the board's level. All nodes that serve a board must agree on it.
+	TrackNamedUsers bool
+	// OlderNodeMayRun reports whether an older release may be using the store, even if Gate does not know that node.
+	// Only TrackNamedUsers needs it.
+	OlderNodeMayRun func() bool
 	// Gate knows the levels of the other nodes. It is nil if there are none.
 	Gate *feature.Gate
 	// Outdated is called when a newer release has raised the board's level beyond this one's.
@@ -64,9 +71,10 @@ type Service struct {
 
 	cfg         Config
 	journal     *event.Journal
-	state       *state   // guarded by the journal's lock
-	watchers    watchers // likewise
-	started     bool     // Open has read the journal, so further events are new
+	named       *named.Set // nil without Config.TrackNamedUsers
+	state       *state     // guarded by the journal's lock
+	watchers    watchers   // likewise
+	started     bool       // Open has read the journal, so further events are new
 	stopWorkers func()
 }
 
@@ -89,6 +97,14 @@ func Open(ctx context.Context, cfg Config) (*Service, error) {
 			Delay:  journal.PollEvery,
 			Every:  journal.PollEvery,
 			Outage: "cannot read the names and roles that other nodes change",
+		})
+	}
+	if s.named != nil {
+		workers = append(workers, worker.Worker{
+			Name:   "named-users",
+			Round:  s.updateNamedUsers,
+			Every:  named.UpdateEvery,
+			Outage: "cannot learn which players have a name, so this node asks the store about each player",
 		})
 	}
 	group := cmp.Or(cfg.Workers, worker.NewGroup(cfg.Log, nil))
@@ -116,7 +132,10 @@ func load(ctx context.Context, cfg Config) (*Service, error) {
 // connect creates the service of each subject.
 func (s *Service) connect() {
 	cfg, j, reg := s.cfg, s.journal, s.state.registry
-	table := rows.NewTable(cfg.Store, cfg.CachedRows)
+	if cfg.TrackNamedUsers {
+		s.named = named.NewSet(cfg.Store)
+	}
+	table := rows.NewTable(cfg.Store, cfg.CachedRows, s.named)
 	claimGate := gate.New(cfg.Log)
 	lvl := level.NewService(level.Config{
 		Store:              cfg.Store,
@@ -172,6 +191,23 @@ func (s *Service) poll(ctx context.Context) error {
 		return err
 	}
 	return s.Level.ReadHold(ctx)
+}
+
+// updateNamedUsers keeps the set of named users up to date. Older releases announce no users, so it first raises the
+// board's level, which keeps them out. Nobody has asked for that step, so it waits rather than stop an older node.
+func (s *Service) updateNamedUsers(ctx context.Context) error {
+	mustWait := s.Level.CheckFeature(feature.NamedUsers) != nil || s.cfg.OlderNodeMayRun()
+	if mustWait || !s.Level.HasRows() { // without rows, there are no reads to save
+		return nil
+	}
+	err := s.Level.UseFeature(ctx, feature.NamedUsers)
+	if errors.Is(err, feature.ErrWaiting) { // another node has just stored a hold
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return s.named.Update(ctx)
 }
 
 // apply applies the journal's next event, and tells those who have to act on it.

@@ -96,7 +96,11 @@ func releasedBinary(t *testing.T, version string) string {
 func (u upgrade) onCassandra(tr *trial) {
 	previous := releasedBinary(tr.t, u.from)
 	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, binary: func() (string, error) { return previous, nil }})
-	tr.upgradeAll(u, "has format 102")
+	refusal := "a board of level 5" // on Cassandra, the upgraded nodes raise the level by themselves
+	if u.lacksRenames {
+		refusal = "has format 102"
+	}
+	tr.upgradeAll(u, refusal)
 	tr.checkNoneFailed()
 }
 
@@ -113,11 +117,15 @@ func (u upgrade) withEdges(tr *trial) {
 		n.start()
 	}
 	o.awaitEdges(2)
-	tr.upgradeAll(u, "install the same version on both")
+	refusal := ""
+	if u.lacksRenames {
+		refusal = "install the same version on both"
+	}
+	tr.upgradeAll(u, refusal)
 }
 
 // upgradeAll upgrades the cluster's nodes in order, and goes back once on the way. Then it uses a feature,
-// and starts the earlier release again. That has to serve, or to fail with refusal if features waited for it.
+// and starts the earlier release again. That has to serve, or to fail with refusal unless that is "".
 func (tr *trial) upgradeAll(u upgrade, refusal string) {
 	nodes := tr.cluster.nodes
 	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary
@@ -148,9 +156,12 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 		_, err := first.admin().Rename(tr.t.Context(), "newcomer 0", "renamed", "")
 		return err == nil
 	})
+	if first.status().Store == "cassandra" {
+		eventually(tr.t, waitTimeout, "the level to rise", func() bool { return upgradeOf(first).Level == 5 })
+	}
 	last.stop()
 	last.binary = previous
-	if u.lacksRenames {
+	if refusal != "" {
 		last.checkStartFails(refusal)
 		last.binary = placedBinary
 	}

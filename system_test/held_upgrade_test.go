@@ -65,7 +65,8 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 	features := b.waitingFeatures()
 	// The last one needs a board with another sign-in mode. TestSignOutsWaitForOlderNodes tries it.
 	waiting := append(slices.Collect(maps.Keys(features)), "sign-outs of jwt and proxy users")
-	b.awaitWaiting(waiting) // from now on, they wait for the hold and not for older nodes
+	waiting = append(waiting, "faster name lookups on Cassandra") // nobody asks for these: the nodes turn them on
+	b.awaitWaiting(waiting)                                       // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {
 			t.Errorf("%s must say that they wait, got %q", name, refusal)
@@ -91,7 +92,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 		}
 	}
 	for _, n := range nodes {
-		n.awaitLog("oldest_release=0.6.0")
+		n.awaitLog("oldest_release=0.7.0")
 	}
 	b.first.stop()
 	b.first.binary = earlier

@@ -92,8 +92,8 @@ func TestHoldLastsUntilTheOperatorEndsIt(t *testing.T) {
 		t.Errorf("the upgrade was finished without a confirmation: %+v", r)
 	}
 
-	wantContains(t, s.mustCtl("--by=zoe", "upgrade", "finish", "--yes").stdout, "0.6.0 is the oldest release")
-	wantContains(t, s.stderr.String(), levelRiseLog+`" oldest_release=0.6.0 by=zoe`)
+	wantContains(t, s.mustCtl("--by=zoe", "upgrade", "finish", "--yes").stdout, "0.7.0 is the oldest release")
+	wantContains(t, s.stderr.String(), levelRiseLog+`" oldest_release=0.7.0 by=zoe`)
 	s.stop()
 	s = serve(t, "--hold-level", "0.3.0")
 	wantContains(t, s.stderr.String(), "--hold-level has no effect")
@@ -102,7 +102,7 @@ func TestHoldLastsUntilTheOperatorEndsIt(t *testing.T) {
 
 func TestHoldForAReleaseOfTheSameLevelHoldsNothing(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s := serve(t, "--width=50", "--height=50", "--hold-level", "0.6.0")
+	s := serve(t, "--width=50", "--height=50", "--hold-level", "0.7.0")
 	wantContains(t, s.stderr.String(), "--hold-level makes no feature wait")
 	wantLacks(t, s.stderr.String(), "the board is held", "no effect")
 	s.mustCtl("settings", "set", "--private")
@@ -131,7 +131,7 @@ func TestRestoreSaysIfItEndsTheWayBack(t *testing.T) {
 	mustRun(t, "restore", early)
 	restore := func(archive string) string { return runPlaced(t.Context(), "restore", archive, "--yes").stdout }
 	wantLacks(t, restore(early), "The backup needs")
-	wantContains(t, restore(late), "The backup needs 0.6.0 or later")
+	wantContains(t, restore(late), "The backup needs 0.7.0 or later")
 	wantLacks(t, restore(late), "The backup needs")
 }
 

@@ -56,6 +56,10 @@ var (
 	BlockedWords = add(4, "blocked words")
 	// ProjectorSwitches waits because an older node's projector would show the board and the names.
 	ProjectorSwitches = add(4, "projector switches")
+
+	// NamedUsers lets nodes on Cassandra skip the name's row of an anonymous player.
+	// It waits because an older node would store a name without telling the others.
+	NamedUsers = add(5, "faster name lookups on Cassandra")
 )
 
 // PlayerFactsLevel is the level from which a node can decode a placement that carries facts about its player.

@@ -65,7 +65,7 @@ func TestParseRelease(t *testing.T) {
 
 // The status could not name a release for a new level, and --hold-level would refuse a new release.
 func TestReleasesAreComplete(t *testing.T) {
-	for level, want := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
+	for level, want := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
 		if got := OldestRelease(level); got != want {
 			t.Errorf("level %d: got %s, want %s", level, got, want)
 		}

@@ -19,6 +19,7 @@ var releases = []Release{
 	{"0.4.0", 2},
 	{"0.5.0", 3},
 	{"0.6.0", 4},
+	{"0.7.0", 5},
 }
 
 // OldestRelease returns the number of the oldest release that can open a board of that level.

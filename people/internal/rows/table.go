@@ -6,12 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/people/internal/named"
 	"github.com/placed-board/placed/store"
 )
 
@@ -20,16 +22,17 @@ const (
 	CachedDefault = 1 << 17
 	// missingFor is how long a node remembers that a row does not exist.
 	// So a newly chosen name can take that long to show on other nodes.
-	missingFor = 5 * time.Second
+	missingFor = named.TrustedFor
 )
 
 // Table reads and writes the rows of one board. It is safe for concurrent use.
 //
-// The methods named Get try the cache first, and those named Load always read the store.
+// The methods named Get try the cache and the set of named users first. Those named Load always read the store.
 // Both return nil for a row that does not exist.
 type Table struct {
 	store store.Store
 	cache *lru.Cache[store.ClaimKey, cachedRow]
+	named *named.Set // may be nil
 }
 
 // cachedRow is a row's value, or a note that the row does not exist.
@@ -45,12 +48,13 @@ func (r cachedRow) exists() bool { return r.missingUntil.IsZero() }
 func (r cachedRow) expired() bool { return !r.exists() && !time.Now().Before(r.missingUntil) }
 
 // NewTable returns a table that keeps a number of rows in memory; 0 means CachedDefault.
-func NewTable(st store.Store, cached int) *Table {
+// namedUsers may be nil, unless a node that runs on the same store has such a set.
+func NewTable(st store.Store, cached int, namedUsers *named.Set) *Table {
 	cache, err := lru.New[store.ClaimKey, cachedRow](cmp.Or(cached, CachedDefault))
 	if err != nil {
 		panic(err) // only a size below 1 fails
 	}
-	return &Table{store: st, cache: cache}
+	return &Table{store: st, cache: cache, named: namedUsers}
 }
 
 // GetClaim returns a user's row.
@@ -130,6 +134,9 @@ func (t *Table) Get(ctx context.Context, key store.ClaimKey) ([]byte, error) {
 	if row, cached := t.cache.Get(key); cached && !row.expired() {
 		return row.value, nil
 	}
+	if user, covered := t.coveredUser(key); covered && !t.named.MayHaveRow(user) {
+		return nil, nil
+	}
 	// This cheaper read may miss a write that is under way. The cache may miss such a write too, so callers expect that.
 	value, err := key.ReadConfirmed(ctx, t.store)
 	if err != nil {
@@ -147,6 +154,12 @@ func (t *Table) Load(ctx context.Context, key store.ClaimKey) ([]byte, error) {
 	}
 	t.remember(key, value)
 	return value, nil
+}
+
+// coveredUser returns the user whose Claim has this key. It returns false for other keys, or if the table has no set.
+func (t *Table) coveredUser(key store.ClaimKey) (board.UserID, bool) {
+	user, isClaim := strings.CutPrefix(key.Key, store.UserPrefix)
+	return board.UserID(user), isClaim && t.named != nil
 }
 
 // remember caches the result of a read.
@@ -179,6 +192,11 @@ func (t *Table) update(
 	current, err := t.Get(ctx, key) // if the cache is outdated, the first commit fails
 	if err != nil {
 		return fail(err)
+	}
+	if user, covered := t.coveredUser(key); covered && current == nil {
+		if err := t.named.Announce(ctx, user); err != nil {
+			return fail(err)
+		}
 	}
 	var backoff journal.Backoff
 	for {

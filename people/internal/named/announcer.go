@@ -1,0 +1,108 @@
+package named
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/store"
+)
+
+// hashBytes is the size of a hash in the journal. An entry is a list of hashes, each big-endian.
+const hashBytes = 8
+
+// announcer appends to the journal. All nodes compete for its next version, so a node writes one entry at a time.
+// That entry has the users of all callers who wait. Package gate limits their number.
+type announcer struct {
+	store store.Store
+	turn  chan struct{} // a lock, with capacity 1. Its holder writes
+
+	mu      sync.Mutex     // guards waiting
+	waiting map[*hash]bool // the callers whose user is not stored yet. Pointers tell two calls for one user apart
+}
+
+func newAnnouncer(st store.Store) *announcer {
+	return &announcer{store: st, turn: make(chan struct{}, 1), waiting: map[*hash]bool{}}
+}
+
+// announce returns nil once the journal has the hash.
+func (a *announcer) announce(ctx context.Context, h hash) error {
+	own := &h
+	a.enqueue(own)
+	defer a.dequeue(own)
+	select {
+	case a.turn <- struct{}{}:
+		defer func() { <-a.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	batch := a.allWaiting()
+	if !slices.Contains(batch, own) { // an earlier caller has stored it
+		return nil
+	}
+	if err := a.appendEntry(ctx, encodeEntry(batch)); err != nil {
+		return err
+	}
+	a.dequeue(batch...)
+	return nil
+}
+
+// appendEntry retries until the journal has the entry, or ctx ends. A retry may store it twice, which does no harm.
+func (a *announcer) appendEntry(ctx context.Context, entry []byte) error {
+	var backoff journal.Backoff
+	for {
+		head, err := a.store.Head(ctx, store.NamedUsers())
+		if err != nil {
+			return err
+		}
+		applied, err := store.Append(ctx, a.store, store.NamedUsers(), head.Version+1, entry)
+		if errors.Is(err, store.ErrUnknown) {
+			err = backoff.Sleep(ctx)
+		}
+		if applied || err != nil {
+			return err
+		}
+	}
+}
+
+func (a *announcer) enqueue(caller *hash) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.waiting[caller] = true
+}
+
+func (a *announcer) dequeue(callers ...*hash) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, caller := range callers {
+		delete(a.waiting, caller)
+	}
+}
+
+func (a *announcer) allWaiting() []*hash {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Collect(maps.Keys(a.waiting))
+}
+
+func encodeEntry(hashes []*hash) (entry []byte) {
+	for _, h := range hashes {
+		entry = binary.BigEndian.AppendUint64(entry, uint64(*h))
+	}
+	return entry
+}
+
+func decodeEntry(entry []byte) (hashes []hash, _ error) {
+	if len(entry) == 0 || len(entry)%hashBytes != 0 {
+		return nil, fmt.Errorf("%d bytes are no list of hashes: %w", len(entry), store.ErrCorrupt)
+	}
+	for encoded := range slices.Chunk(entry, hashBytes) {
+		hashes = append(hashes, hash(binary.BigEndian.Uint64(encoded)))
+	}
+	return hashes, nil
+}

@@ -1,0 +1,274 @@
+package people
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/feature"
+	"github.com/placed-board/placed/people/internal/named"
+	"github.com/placed-board/placed/people/internal/rows"
+	"github.com/placed-board/placed/people/level"
+	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/mem"
+)
+
+// trackingNode is a service with a set of named users, as on Cassandra.
+type trackingNode struct {
+	*Service
+	t         *testing.T
+	gate      feature.Gate
+	olderNode atomic.Bool  // the result of Config.OlderNodeMayRun
+	rowReads  atomic.Int64 // of single rows, other than the hold
+	setCalls  atomic.Int64 // scans, and calls about the journal of named users
+	fault     atomic.Pointer[mem.Script]
+	strangers int
+}
+
+// openTracking starts a node. It finds its gate and its faults as setUp has left them.
+func openTracking(t *testing.T, data *mem.Data, setUp ...func(*trackingNode)) *trackingNode {
+	n, st := &trackingNode{t: t}, mem.NewShared(data)
+	st.SetScript(func(c mem.Call) mem.Outcome {
+		switch {
+		case c.Op == mem.OpRow && c.Partition != level.HoldRow.Partition:
+			n.rowReads.Add(1)
+		case c.Op == mem.OpRows || c.Partition == store.NamedUsers():
+			n.setCalls.Add(1)
+		}
+		if fault := n.fault.Load(); fault != nil {
+			return (*fault)(c)
+		}
+		return mem.Normal()
+	})
+	for _, f := range setUp {
+		f(n)
+	}
+	n.Service = openWith(t, Config{
+		Store: st, SignIn: "open", Gate: &n.gate, TrackNamedUsers: true, OlderNodeMayRun: n.olderNode.Load,
+	})
+	return n
+}
+
+func (n *trackingNode) setFault(fault mem.Script) { n.fault.Store(&fault) }
+
+// refuse makes the calls fail that match.
+func (n *trackingNode) refuse(matches func(mem.Call) bool) {
+	n.setFault(func(c mem.Call) mem.Outcome {
+		if matches(c) {
+			return mem.Refuse(store.ErrBusy)
+		}
+		return mem.Normal()
+	})
+}
+
+// readsForStranger looks up an anonymous player whom the node has never seen, and reports whether that took a read.
+func (n *trackingNode) readsForStranger() bool {
+	var user board.UserID
+	for user == "" || rows.UserKey(user).Partition == level.HoldRow.Partition {
+		n.strangers++
+		user = board.UserID(fmt.Sprint("anon-stranger", n.strangers))
+	}
+	before := n.rowReads.Load()
+	wantName(n.t, n.Service, user, board.Name(user))
+	if _, err := n.Directory.EntryOf(n.t.Context(), user, ""); !errors.Is(err, board.ErrEntryUnknown) {
+		n.t.Errorf("the sign-in of %s gets %v", user, err)
+	}
+	return n.rowReads.Load() > before
+}
+
+// serve lets strangers come for a while, and then checks whether they cost reads.
+func (n *trackingNode) serve(d time.Duration, wantReads bool) {
+	n.t.Helper()
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(named.UpdateEvery / 7) {
+		n.readsForStranger()
+	}
+	if got := n.readsForStranger(); got != wantReads {
+		n.t.Fatalf("a stranger costs a read: %t, want %t", got, wantReads)
+	}
+}
+
+// loadTime is long enough for a node to load the set of a small board.
+const loadTime = 6 * time.Second
+
+// boardWithOldName returns a board on which an older release, or a restore, has stored the name Old of anon-0.
+func boardWithOldName(t *testing.T) *mem.Data {
+	data := mem.NewData()
+	claim(t, openInMode(t, data, "open"), visitor(0, "Old"), nil)
+	return data
+}
+
+// Each read is a request to Cassandra, and most players are anonymous.
+func TestAnonymousPlayersCostNoRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := boardWithOldName(t)
+		a, b := openTracking(t, data), openTracking(t, data)
+		b.serve(0, true) // the set is still loading
+		b.serve(loadTime, false)
+		wantName(t, b.Service, "anon-0", "Old")
+
+		claim(t, a.Service, visitor(1, "Ann"), nil)
+		b.serve(named.UpdateEvery, false)
+		wantName(t, b.Service, "anon-1", "Ann")
+
+		bob := claim(t, a.Service, visitor(2, "Bob"), nil)
+		if got, err := b.Directory.EntryOf(t.Context(), bob.User, bob.ID); got != bob || err != nil {
+			t.Errorf("right after his claim, Bob signs in on another node as %+v, %v", got, err)
+		}
+	})
+}
+
+func TestIdleNodeDoesNotFollowNewNames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := boardWithOldName(t)
+		a, idle := openTracking(t, data), openTracking(t, data)
+		idle.serve(loadTime, false)
+		time.Sleep(2 * named.UpdateEvery)
+		before := idle.setCalls.Load()
+		claim(t, a.Service, visitor(1, "Ann"), nil)
+		wantName(t, idle.Service, "anon-1", "Ann")
+		time.Sleep(time.Minute)
+		if calls := idle.setCalls.Load() - before; calls != 1 {
+			t.Errorf("%d calls, want one for the only lookup", calls)
+		}
+	})
+}
+
+// An outdated set would keep a player anonymous, and their anonymous token valid.
+func TestNodeReadsRowsWhileItCannotFollowNewNames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := boardWithOldName(t)
+		a, b := openTracking(t, data), openTracking(t, data)
+		b.serve(loadTime, false)
+		b.refuse(func(c mem.Call) bool { return c.Partition == store.NamedUsers() })
+		claim(t, a.Service, visitor(1, "Ann"), nil)
+		b.serve(named.TrustedFor, true)
+		wantName(t, b.Service, "anon-1", "Ann")
+
+		b.fault.Store(nil)
+		b.serve(named.UpdateEvery, false)
+		if _, err := store.Append(t.Context(), mem.NewShared(data), store.NamedUsers(), 2, []byte("bad")); err != nil {
+			t.Fatal(err)
+		}
+		b.serve(named.TrustedFor, true)
+	})
+}
+
+func TestInterruptedScanMissesNoName(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := openTracking(t, boardWithOldName(t), func(n *trackingNode) {
+			n.refuse(func(c mem.Call) bool { return c.Op == mem.OpRows && c.Partition == rows.UserKey("anon-0").Partition })
+		})
+		n.serve(loadTime, true)
+		n.fault.Store(nil)
+		n.serve(loadTime, false)
+		wantName(t, n.Service, "anon-0", "Old")
+	})
+}
+
+// Other nodes would never show a name that is stored without an announcement.
+func TestClaimFailsWithoutItsAnnouncement(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := boardWithOldName(t)
+		n := openTracking(t, data)
+		n.refuse(func(c mem.Call) bool { return c.Op == mem.OpCommit && c.Partition == store.NamedUsers() })
+		claim(t, n.Service, visitor(1, "Ann"), store.ErrBusy)
+		wantName(t, openInMode(t, data, "open"), "anon-1", "anon-1")
+		n.fault.Store(nil)
+		claim(t, n.Service, visitor(1, "Ann"), nil)
+	})
+}
+
+// Three nodes compete for the journal, while the store loses answers and applies commits late.
+func TestCrowdOfNewcomersSharesAnnouncements(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const newcomers = 600
+		data := boardWithOldName(t)
+		nodes := []*trackingNode{openTracking(t, data), openTracking(t, data), openTracking(t, data)}
+		watcher := openTracking(t, data)
+		watcher.serve(loadTime, false)
+		outcomes := []mem.Outcome{mem.UnknownApplied(), mem.UnknownDropped(), mem.AppliedLate(1)}
+		for _, n := range nodes {
+			n.setFault(func(c mem.Call) mem.Outcome {
+				outcome := mem.Normal()
+				if c.Op == mem.OpCommit && rand.IntN(10) == 0 {
+					outcome = outcomes[rand.IntN(len(outcomes))]
+				}
+				return outcome.After(rand.N(5 * time.Millisecond))
+			})
+		}
+		nameOf := func(i int) board.UserID { return board.UserID(fmt.Sprint("player ", i)) }
+		var wg sync.WaitGroup
+		for i := 1; i <= newcomers; i++ {
+			wg.Go(func() {
+				_, err := nodes[i%len(nodes)].Names.Claim(t.Context(), visitor(i, nameOf(i)))
+				must(t, err)
+			})
+		}
+		wg.Wait()
+		watcher.serve(2*named.UpdateEvery, false)
+		for i := 1; i <= newcomers; i++ {
+			wantName(t, watcher.Service, visitor(i, "").User, board.Name(nameOf(i)))
+		}
+		if entries := data.Head(store.NamedUsers()).Version; entries > newcomers/2 {
+			t.Errorf("%d newcomers took %d entries", newcomers, entries)
+		}
+	})
+}
+
+// An older release announces no names, and the new level would stop it.
+func TestNamedUsersWaitForOlderReleases(t *testing.T) {
+	obstacles := map[string]struct {
+		begin, end func(*trackingNode, *mem.Data)
+	}{
+		"a member": {
+			begin: func(n *trackingNode, _ *mem.Data) { n.gate.SetMembers([]feature.Node{{Address: "b:1", Level: 4}}) },
+			end:   func(n *trackingNode, _ *mem.Data) { n.gate.SetMembers([]feature.Node{{Address: "b:1", Level: 5}}) },
+		},
+		"a node outside the cluster": {
+			begin: func(n *trackingNode, _ *mem.Data) { n.olderNode.Store(true) },
+			end:   func(n *trackingNode, _ *mem.Data) { n.olderNode.Store(false) },
+		},
+		"a hold": {
+			begin: func(n *trackingNode, data *mem.Data) { storeHold(n.t, data, "0.6.0") },
+			end: func(n *trackingNode, _ *mem.Data) {
+				_, err := n.Level.FinishUpgrade(n.t.Context(), "zoe", "")
+				must(n.t, err)
+			},
+		},
+	}
+	for name, obstacle := range obstacles {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				data := boardWithOldName(t)
+				n := openTracking(t, data, func(n *trackingNode) { obstacle.begin(n, data) })
+				n.serve(loadTime, true)
+				claim(t, openInMode(t, data, "open"), visitor(1, "Ann"), nil)
+				if got := n.Level.Current(); got != feature.NameRows.Level {
+					t.Errorf("the level has risen to %d", got)
+				}
+				obstacle.end(n, data)
+				n.serve(loadTime, false)
+				wantName(t, n.Service, "anon-1", "Ann")
+				if got := n.Level.Current(); got != feature.NamedUsers.Level {
+					t.Errorf("the level is %d, so older releases can come back", got)
+				}
+			})
+		})
+	}
+}
+
+func TestBoardWithoutNamesKeepsItsLevel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := openTracking(t, mem.NewData())
+		n.serve(loadTime, false)
+		if n.Level.Current() != 0 || n.setCalls.Load() != 0 {
+			t.Errorf("level %d after %d calls", n.Level.Current(), n.setCalls.Load())
+		}
+	})
+}
