@@ -56,6 +56,8 @@ type Config struct {
 	// PaceAboveViewers is how many viewers (sessions that subscribe to frames) one subscriber actor writes to without
 	// pacing. More viewers are called a crowd. In a crowd, feed.Fanout makes the subscribers take turns at writing.
 	PaceAboveViewers int
+	// CachedRows is how many rows of users the node may keep in memory if it owns all shards.
+	CachedRows int
 	// OtherKey says that the node's session key is not the board's. The node then yields to nodes with the right key.
 	OtherKey bool
 	// Memory sizes the caches.
@@ -77,6 +79,7 @@ func DefaultConfig() Config {
 		Clock:            node.NewSystemClock(),
 		SubscriberActors: max(subscribersDefault, runtime.GOMAXPROCS(0)),
 		PaceAboveViewers: feed.PaceAboveViewers,
+		CachedRows:       memlimit.Limit(0).CachedUserRows(),
 		Board:            board.DefaultSettings(),
 	}
 }

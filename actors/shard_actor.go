@@ -52,7 +52,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = user.NewShard(a.index, a.node.Self, a.node.Rules(), a.node.Env.Random)
+		a.core = user.NewShard(a.index, a.node.Self, a.node.Rules(), a.node.Env.Random, a.shardRowsMax)
 		a.generations[a.index].Store(a.core.Generation())
 		a.viewChanged(ctx, wallMs, user.ViewChanged{Owned: a.router.OwnsShard(a.index)})
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
@@ -185,7 +185,9 @@ func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.Sha
 		case user.LoadShard:
 			a.store.LoadShard(self, a.index, e.Generation)
 		case user.ReadRow:
-			a.readRow(ctx, e)
+			a.store.ReadRow(self, e.Generation, e.User)
+		case user.ScanRows:
+			a.store.ScanRows(self, a.index, e)
 		case user.TakeShardSlot:
 			a.store.TakeSlot(func() { env.Send(self, user.ShardSlotGranted{}) })
 		case user.DropShardSlot:

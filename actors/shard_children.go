@@ -12,7 +12,6 @@ import (
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/store"
 )
 
 // How a shard starts and stops its user actors. Most people only watch or wait for their turn, and an actor costs 1.5
@@ -37,23 +36,18 @@ const actorReadsMax = 1024
 
 // child is a running user actor.
 type child struct {
-	pid        *actor.PID
-	messages   uint64        // how many messages tell has sent to the actor; see stopIfIdle
-	usedMs     int64         // when the last of those messages was sent
-	cachedRead *user.RowRead // answers the actor's first request for its row; if nil, the store is read
+	pid      *actor.PID
+	messages uint64 // how many messages tell has sent to the actor; see stopIfIdle
+	usedMs   int64  // when the last of those messages was sent
 }
 
 // parkedUser is a connected user without an actor.
 type parkedUser struct {
 	sessions []user.SessionRef
 	reads    int // how many calls of readForParked have no answer yet
-	// cooldownRow is the user's row if their cooldown was running when the row was kept, and otherwise nil. When the
-	// settings change, the shard computes the new wait from this row. A placement or a ban on this node starts an
-	// actor, which discards this copy.
-	cooldownRow *store.UserRow
-	// cachedRead saves a read of the store at the user's next placement. It comes from the user's last actor (park), or
-	// from a read for a session (keepRow). It may be nil.
-	cachedRead *user.RowRead
+	// inCooldown says that the user was waiting for a turn when the sessions got their last status. New settings may
+	// change that wait.
+	inCooldown bool
 }
 
 // tell sends a message to a user's actor. If there is none, it spawns one and gives it the parked sessions.
@@ -65,14 +59,6 @@ func (a *shardActor) tell(ctx actor.Context, wallMs int64, userID board.UserID, 
 		a.node.Users.Add(1)
 		if parked := a.parked[userID]; parked != nil {
 			delete(a.parked, userID)
-			// Only a placement uses the cached row. A message about a ban or the outbox may mean that the row has
-			// changed.
-			if _, isPlacement := m.(user.PlaceTile); isPlacement {
-				c.cachedRead = parked.cachedRead
-			}
-			// Register the sessions before sending m. The actor then asks for its row before m arrives, and so does not
-			// count the row as fresh. If nodes share the store, the actor therefore reads the store before refusing m.
-			// That matters because m may be a retry of a placement that another node accepted after the row was cached.
 			for _, session := range parked.sessions {
 				c.messages++
 				ctx.Send(c.pid, user.RegisterSession{User: userID, Session: session, Rules: a.node.Rules()})
@@ -93,15 +79,16 @@ func (a *shardActor) tellAll(ctx actor.Context, wallMs int64, m user.Message) {
 	changed, isSettingsChange := m.(user.SettingsChanged)
 	for _, userID := range slices.Sorted(maps.Keys(a.parked)) { // in order, so that a simulation can be replayed
 		parked := a.parked[userID]
-		if parked.cooldownRow == nil {
+		if !parked.inCooldown {
 			continue
 		}
-		if !isSettingsChange { // after a Reload, cooldownRow may be outdated
+		row, cached := a.core.CachedRow(userID)
+		if !cached || !isSettingsChange {
+			parked.inCooldown = false // until the answer, so that repeated reloads do not pile up reads
 			a.readForParked(ctx, userID, parked, slices.Clone(parked.sessions)...)
-			parked.cooldownRow = nil
 			continue
 		}
-		status := user.Status(wallMs, userID, parked.cooldownRow, changed.Rules, a.node.Self)
+		status := user.Status(wallMs, userID, &row, changed.Rules, a.node.Self)
 		for _, session := range parked.sessions {
 			a.router.Status(session, status)
 		}
@@ -137,31 +124,16 @@ func (a *shardActor) sweepIdle(ctx actor.Context, wallMs int64) {
 func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 	if c := a.users[m.User]; c != nil && m.Idle && c.messages == m.MessageCount {
 		if len(m.Sessions) > 0 {
-			a.parked[m.User] = a.park(m)
+			a.parked[m.User] = &parkedUser{sessions: m.Sessions, inCooldown: m.InCooldown}
+		} else {
+			a.core.UserLeft(m.User)
 		}
 		a.stopUser(ctx, m.User)
 	}
 }
 
-// park returns what the shard keeps of an idle user's actor. It keeps the row, because a user who has placed and
-// stays connected will probably place again.
-//
-// Unlike keepRow, park caches the row even if other nodes share the store. park's row comes from an actor, which got
-// the row from the loaded shard. So if another node changes the row, the shard's next commit conflicts, or the actor
-// rereads the row before it refuses (see tell). keepRow's row may have been read before the shard loaded, and a change
-// between that read and the load would cause no conflict.
-func (a *shardActor) park(m user.IdleReply) *parkedUser {
-	parked := &parkedUser{sessions: m.Sessions}
-	if m.Row != nil {
-		parked.cachedRead = &user.RowRead{Generation: a.core.Generation(), User: m.User, Row: *m.Row}
-	}
-	if m.InCooldown {
-		parked.cooldownRow = &parked.cachedRead.Row
-	}
-	return parked
-}
-
-// parkedRow contains the row of a user without an actor, read for some of their sessions. From: the store.
+// parkedRow contains the row of a user without an actor, read for some of their sessions.
+// From: the store, or the shard itself.
 type parkedRow struct {
 	parked   *parkedUser
 	sessions []user.SessionRef
@@ -203,14 +175,17 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 	return false
 }
 
-// readForParked reads a parked user's row. answerParked then sends the sessions their status.
+// readForParked gets a parked user's row from the cache or the store. answerParked then sends the sessions their status.
 func (a *shardActor) readForParked(
 	ctx actor.Context, userID board.UserID, parked *parkedUser, sessions ...user.SessionRef,
 ) {
 	parked.reads++
-	a.store.ReadRowForSession(ctx.Self(), a.core.Generation(), userID, func(read user.RowRead) any {
-		return parkedRow{parked: parked, sessions: sessions, read: read}
-	})
+	wrap := func(read user.RowRead) any { return parkedRow{parked: parked, sessions: sessions, read: read} }
+	if row, cached := a.core.CachedRow(userID); cached {
+		ctx.Send(ctx.Self(), wrap(user.RowRead{Generation: a.core.Generation(), User: userID, Row: row}))
+		return
+	}
+	a.store.ReadRowForSession(ctx.Self(), a.core.Generation(), userID, wrap)
 }
 
 // answerParked sends parked sessions their user's status. It leaves the sessions to a user actor if the read failed,
@@ -229,37 +204,11 @@ func (a *shardActor) answerParked(ctx actor.Context, wallMs int64, m parkedRow) 
 			register := user.RegisterSession{User: userID, Session: session}
 			a.execute(ctx, wallMs, a.core.DeliverToUser(wallMs, userID, register))
 		default:
-			a.keepRow(m.parked, new(m.read), status)
+			m.parked.inCooldown = status.WaitMs > 0
+			a.core.SessionRowRead(m.read)
 			a.router.Status(session, status)
 		}
 	}
-}
-
-// keepRow remembers a row that was read for a parked session. It caches the row for the next placement only if neither
-// this shard nor another node can change the stored row meanwhile.
-func (a *shardActor) keepRow(parked *parkedUser, read *user.RowRead, status board.UserStatus) {
-	if status.WaitMs > 0 {
-		parked.cooldownRow = &read.Row
-	}
-	// While the row's placement is in the outbox, its Sequence is 0. The removal from the outbox rewrites the row.
-	inOutbox := read.Row.Turn > 0 && read.Row.Sequence == 0
-	if !inOutbox && !a.node.Self.Shared {
-		parked.cachedRead = read
-	}
-}
-
-// readRow answers the core's request for a row, from memory if possible.
-func (a *shardActor) readRow(ctx actor.Context, request user.ReadRow) {
-	var read *user.RowRead
-	if c := a.users[request.User]; c != nil {
-		read = c.cachedRead
-		c.cachedRead = nil
-	}
-	if read != nil && read.Generation == request.Generation {
-		ctx.Send(ctx.Self(), *read)
-		return
-	}
-	a.store.ReadRow(ctx.Self(), request.Generation, request.User)
 }
 
 // forgetParked forgets the matching sessions of a user that has no actor.
@@ -271,6 +220,7 @@ func (a *shardActor) forgetParked(userID board.UserID, match func(user.SessionRe
 	parked.sessions = slices.DeleteFunc(parked.sessions, match)
 	if len(parked.sessions) == 0 {
 		delete(a.parked, userID)
+		a.core.UserLeft(userID)
 	}
 }
 

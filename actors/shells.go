@@ -26,6 +26,7 @@ type shells struct {
 
 	crash            func(point string)          // Config.CrashPoint, never nil
 	paceAboveViewers int                         // Config.PaceAboveViewers
+	shardRowsMax     int                         // each shard's part of Config.CachedRows
 	userProps        *actor.Props                // how protoactor spawns a user actor
 	userInstances    atomic.Uint64               // gives each user core a unique number
 	regionInstances  atomic.Uint64               // gives each region actor a unique name

@@ -25,7 +25,7 @@ var mutants = map[string][]testmutant.Patch{
 	"removal over a newer placement":               {fullCommits, {"user/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
 	"ban forgotten by a removal":                   {{"user/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
 	"shard clock runs backwards":                   {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
-	"stale row used":                               {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(m.User, loaded); return }; OLD"}},
+	"stale row used":                               {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(user, loaded); return }; OLD"}},
 	"retry without a turn refused from an old row": {{"user/user.go", "needsFreshRow(code) &&", "OLD !(MUTANT && r.Turn == 0 && code == board.CodeCooldown) &&"}},
 	"no allowance for another node's clock":        {{"user/rule.go", "if row.Node != node.ID", "OLD && !MUTANT"}},
 	"stale generation accepted": {
@@ -34,6 +34,10 @@ var mutants = map[string][]testmutant.Patch{
 		{"user/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
 		{"user/shard.go", "e.Generation != s.generation: // the user actor", "!MUTANT && OLD"},
 	},
+	"refusal from a cached row":    {{"user/user_load.go", "if m.Cached", "OLD && !MUTANT"}},
+	"cached rows outlive a reload": {{"user/shard.go", "s.rows = newRowCache(s.rows.limit)", "if !MUTANT { OLD }"}},
+	"commits bypass the cache":     {{"user/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
+	"evicted user has no row":      {{"user/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
 	"refund of a placement": {
 		{"user/shard_deliver.go", "entry.answeredCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
 		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},

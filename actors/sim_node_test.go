@@ -62,6 +62,7 @@ func (n *simNode) start() {
 	config := Config{
 		Node: n.node, Store: simStore{mem.NewShared(w.stored), n}, Clock: simClock{n},
 		Logger: slog.New(simLog{slog.DiscardHandler, n}), SubscriberActors: w.scenario.subscribers, PaceAboveViewers: w.scenario.crowd, CrashPoint: func(string) {},
+		CachedRows: []int{1, 2, 1000}[w.seed%3] * board.UserShards, // so that some shards evict rows
 	}
 	if w.scenario.nodes > 1 {
 		config.Network = n

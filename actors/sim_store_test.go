@@ -142,6 +142,33 @@ func (s simStore) Row(ctx context.Context, p store.Partition, key string) ([]byt
 	return roundTrip(s.n, "read row", func() ([]byte, error) { return s.Store.Row(ctx, p, key) })
 }
 
+// Rows delays only the scans of users' rows.
+func (s simStore) Rows(ctx context.Context, p store.Partition, after string) iter.Seq2[store.Row, error] {
+	if p == store.Shard(board.OpsShard) {
+		return s.Store.Rows(ctx, p, after)
+	}
+	return func(yield func(store.Row, error) bool) {
+		rows, err := roundTrip(s.n, "scan rows", func() (rows []store.Row, _ error) {
+			for row, err := range s.Store.Rows(ctx, p, after) {
+				if err != nil {
+					return nil, err
+				}
+				rows = append(rows, row)
+			}
+			return rows, nil
+		})
+		if err != nil {
+			yield(store.Row{}, err)
+			return
+		}
+		for _, row := range rows {
+			if !yield(row, nil) {
+				return
+			}
+		}
+	}
+}
+
 // Journal delays only the settings. The load of a block has already waited for its head.
 func (s simStore) Journal(ctx context.Context, p store.Partition, from uint64) iter.Seq2[store.JournalEntry, error] {
 	if p == store.Settings() {

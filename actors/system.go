@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/internal/storeio"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/blockcache"
 )
 
@@ -124,6 +125,7 @@ func newSystem(
 			member:           member,
 			crash:            config.CrashPoint,
 			paceAboveViewers: config.PaceAboveViewers,
+			shardRowsMax:     max(config.CachedRows/board.UserShards, 1),
 			active:           newActivities(),
 		},
 	}

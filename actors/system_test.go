@@ -121,26 +121,28 @@ func TestIdleUsersAreStopped(t *testing.T) {
 	})
 }
 
-// Only the embedded store has no second writer, which could change the row in between.
+// A single server keeps a player's row from their session to their placement, and frees it when they leave.
 func TestSessionAndPlacementShareOneRead(t *testing.T) {
-	for wantReads, st := range map[int]*mem.Store{1: mem.New(), 2: mem.NewShared(mem.NewData())} {
-		counted := &rowCounter{Store: st, key: "alice"}
-		withNode(t, st, func(c *Config) { c.Store, c.Node.Shared = counted, st.Capabilities().Shared }, func(n *testNode) {
-			for turn := uint64(1); turn <= 2; turn++ {
-				counted.reads.Store(0)
-				id := n.Connect(&recordingConn{}, player.Session{User: "alice", Name: "alice"})
-				<-time.After(time.Second)
-				n.wantAccepted(n.place("alice", turn, turn, 3, 4))
-				if got := int(counted.reads.Load()); got != wantReads {
-					t.Errorf("turn %d: %d reads, want %d", turn, got, wantReads)
-				}
-				<-time.After(untilActorsStop)
-				n.want(n.place("alice", turn+1, 9, 3, 4), board.VerdictRefused, board.CodeCooldown)
-				n.Disconnect(id)
-				<-time.After(time.Minute)
+	st := mem.New()
+	counted := &rowCounter{Store: st, key: "alice"}
+	withNode(t, st, func(c *Config) { c.Store = counted }, func(n *testNode) {
+		for turn := uint64(1); turn <= 3; turn++ {
+			counted.reads.Store(0)
+			id := n.Connect(&recordingConn{}, player.Session{User: "alice", Name: "alice"})
+			<-time.After(time.Second)
+			n.wantAccepted(n.place("alice", turn, turn, 3, 4))
+			if got := counted.reads.Load(); got != 1 {
+				t.Errorf("turn %d: %d reads, want 1", turn, got)
 			}
-		})
-	}
+			<-time.After(untilActorsStop)
+			n.want(n.place("alice", turn+1, 9, 3, 4), board.VerdictRefused, board.CodeCooldown)
+			if turn == 2 { // this time, the actor stops before the session ends
+				<-time.After(untilActorsStop)
+			}
+			n.Disconnect(id)
+			<-time.After(time.Minute)
+		}
+	})
 }
 
 // Most players keep the page open between their turns. Their next placement needs no read, but a refusal does:

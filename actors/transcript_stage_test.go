@@ -151,7 +151,7 @@ func (n *stageNode) survive(run func()) {
 func (n *stageNode) Read() (wallMs, monoMs int64) { return n.nowMs, n.nowMs }
 func (n *stageNode) Random() uint64               { return n.random.Uint64() }
 
-// Sleep ends the background work instead of suspending it. No transcript needs what would follow.
+// Sleep returns at once, as if the node had stopped. No transcript needs a pause.
 func (n *stageNode) Sleep(time.Duration) bool { return false }
 
 func (n *stageNode) Go(f func()) {

@@ -110,6 +110,9 @@ func describe(message any) string {
 	case user.PlaceTile:
 		return fmt.Sprintf("PlaceTile: turn %d, nonce %d", m.Request.Turn, m.Request.Nonce)
 	case user.RowLoaded:
+		if m.Cached {
+			return fmt.Sprintf("RowLoaded: the last turn was %d, says the shard's memory", m.Row.Turn)
+		}
 		if m.AwaitsBlock {
 			return fmt.Sprintf("RowLoaded: the last turn was %d, and is still in the outbox", m.Row.Turn)
 		}

@@ -3,6 +3,7 @@
 // Begin with user.go: a [User] enforces one person's cooldown and answers retries. rule.go decides whether a person
 // may place a certain tile now. Then read shard.go: a [Shard] is the parent of many users. The shard commits their
 // placements to its outbox, and resends each placement until its block confirms it.
+// It also keeps its users' rows in memory (shard_rows.go).
 // One extra shard, the ops shard, runs the operators' jobs, such as clears and rollbacks (jobs.go).
 //
 // User and Shard are cores: they read no clock and do no I/O. A core takes a message and the wall time (wallMs, in

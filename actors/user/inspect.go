@@ -34,6 +34,9 @@ func (s *Shard) Check() error {
 	if unconfirmed != s.unconfirmed || unconfirmed > ShardUnconfirmedMax || len(s.bans) > shardBansMax {
 		return fmt.Errorf("%d placements by block, %d in total, %d bans", unconfirmed, s.unconfirmed, len(s.bans))
 	}
+	if len(s.rows.rows) > s.rows.limit {
+		return fmt.Errorf("%d cached rows", len(s.rows.rows))
+	}
 	return nil
 }
 

@@ -45,7 +45,7 @@ func newOpsFixture(t *testing.T) *opsFixture {
 }
 
 func (f *opsFixture) restart() {
-	f.shard = NewShard(board.OpsShard, coretest.NodeA, f.rules, coretest.Random())
+	f.shard = NewShard(board.OpsShard, coretest.NodeA, f.rules, coretest.Random(), testRowsMax)
 	f.run(f.shard.Receive(f.nowMs, ShardTick{}))
 }
 
@@ -293,7 +293,7 @@ func TestJobThatDoesNotDecode(t *testing.T) {
 	f.paint(rect)
 	f.start(rect)
 	rows := append(f.store.Rows(store.Shard(board.OpsShard)), store.Row{Key: "broken", Value: []byte("{")})
-	late := NewShard(board.OpsShard, coretest.NodeB, f.shard.rules, coretest.Random())
+	late := NewShard(board.OpsShard, coretest.NodeB, f.shard.rules, coretest.Random(), testRowsMax)
 	load := coretest.One[LoadShard](t, late.Receive(f.nowMs, ShardTick{}))
 	loaded := ShardLoaded{Generation: load.Generation, Head: f.store.Head(store.Shard(board.OpsShard)), Jobs: rows}
 	if p := coretest.One[ReportProblem](t, late.Receive(f.nowMs, loaded)); !errors.Is(p.Err, store.ErrCorrupt) {

@@ -63,6 +63,11 @@ type Shard struct {
 	rowRequests []rowRequest                  // requests that wait for the shard to load, or for a retry
 	reads       map[board.UserID]*runningRead // the users whose rows are being read
 
+	// The users' rows (shard_rows.go).
+	rows     rowCache
+	scanning bool  // ScanRows was sent, in any generation, and RowsScanned has not arrived yet
+	scanAtMs int64 // the earliest time of the next ScanRows
+
 	// Commits.
 	commits             partition.Committer
 	conflict            partition.Conflict  // the last conflict that the shard has lost
@@ -99,15 +104,18 @@ type sealedChanges struct {
 	removals        []*outboxEntry // entries that leave the outbox
 	bans            []RequestBan
 	changedJobs     []*job
+	rows            []store.Row
 }
 
 // NewShard returns the core of a shard that still has to load. random supplies the numbers for IDs and jitter.
-func NewShard(index int, node partition.Node, rules *partition.Rules, random func() uint64) *Shard {
+// rowsMax is how many rows the shard may cache, at least 1.
+func NewShard(index int, node partition.Node, rules *partition.Rules, random func() uint64, rowsMax int) *Shard {
 	s := &Shard{
 		index:  index,
 		node:   node,
 		random: random,
 		rules:  rules,
+		rows:   newRowCache(rowsMax),
 		// After a restart of the actor, answers for its previous core may still arrive.
 		// A random first generation keeps this core from accepting those answers.
 		generation: random(),
@@ -124,6 +132,7 @@ func (s *Shard) reset() {
 	s.loading = false
 	s.rowRequests = nil
 	s.reads = map[board.UserID]*runningRead{}
+	s.rows = newRowCache(s.rows.limit)
 
 	s.commits.Reset()
 	s.headSettingsVersion = 0
@@ -170,6 +179,8 @@ func (s *Shard) Receive(wallMs int64, message ShardMessage) []ShardEffect {
 		s.shardLoaded(wallMs, m)
 	case RowRead:
 		s.finishRowRead(wallMs, m)
+	case RowsScanned:
+		s.rowsScanned(wallMs, m)
 	case ShardSlotGranted:
 		s.slotGranted(wallMs)
 	case ShardCommitDone:
@@ -224,7 +235,7 @@ func (s *Shard) HandleUserRequest(wallMs int64, effect Effect) []ShardEffect {
 		switch {
 		case e.Generation != s.generation: // outdated: the user actor gets Reload and asks again
 		case s.loaded:
-			s.startRowRead(rowRequest{user: e.User, instance: e.Instance})
+			s.serveRowRequest(wallMs, e)
 		default:
 			s.rowRequests = append(s.rowRequests, rowRequest{user: e.User, instance: e.Instance})
 		}
@@ -384,6 +395,7 @@ func (s *Shard) slotGranted(wallMs int64) {
 		return
 	}
 	s.sealed = b.sealed
+	s.sealed.rows = b.rows
 	commit := s.commits.Seal(s.rules.Version(), b.encodeState(), b.rows)
 	commit.Upkeep = b.isUpkeep()
 	s.emit(MakeShardCommit{Commit: commit, Removes: len(b.sealed.removals) > 0})
@@ -409,6 +421,7 @@ func (s *Shard) committed(wallMs int64) {
 	// Head checks look for commits of other writers. After this commit, no late write from before a restart can
 	// succeed. So the checks go on only if other nodes commit to the same store (node.Shared).
 	s.headCheck.RecordCommit(wallMs, s.node.Shared)
+	s.cacheCommitted(sealed.rows)
 	s.dropRemoved(sealed.removals)
 	for _, ban := range sealed.bans {
 		s.copyBanToEntries(ban)

@@ -95,7 +95,7 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	}
 }
 
-// tick retries failed reads, resends recorded placements, and tells users about delays.
+// tick retries failed reads, continues the scan, resends recorded placements, and tells users about delays.
 func (s *Shard) tick(wallMs int64) {
 	if !s.loaded {
 		return
@@ -105,6 +105,7 @@ func (s *Shard) tick(wallMs int64) {
 	for _, request := range retries {
 		s.startRowRead(request)
 	}
+	s.continueScan(wallMs)
 	s.tellSlowRecordings(wallMs)
 	var resend []*outboxEntry
 	for _, entry := range s.outbox {

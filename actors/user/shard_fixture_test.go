@@ -12,6 +12,9 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
+// testRowsMax is how many rows the shards of the tests may cache.
+const testRowsMax = 1000
+
 // shardFixture is a shard core on a store that answers when the test says so.
 type shardFixture struct {
 	t      *testing.T
@@ -35,7 +38,7 @@ func newShardFixture(t *testing.T) *shardFixture {
 
 // restart makes a fresh core on the same store.
 func (f *shardFixture) restart(node partition.Node) {
-	f.shard = NewShard(f.index, node, f.rules, coretest.Random())
+	f.shard = NewShard(f.index, node, f.rules, coretest.Random(), testRowsMax)
 	f.load(f.send(ShardTick{}))
 }
 

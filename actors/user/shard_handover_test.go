@@ -10,7 +10,7 @@ import (
 // TestShardThatNeverLoadedStopsItsUsers: a shard that moves away before it has loaded stops the user actors that wait for their rows. They
 // forward their requests.
 func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
-	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random(), testRowsMax)
 	s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false})
 	coretest.None[LoadShard](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: true, Handover: true})) // the old owner gets time to finish its commit
 	coretest.None[StopUsers](t, s.HandleUserRequest(coretest.StartMs, RequestRow{User: alice, Generation: s.Generation(), Instance: 1}))
@@ -23,7 +23,7 @@ func TestShardThatNeverLoadedStopsItsUsers(t *testing.T) {
 // It marks them as forwarded, so that nodes with an
 // older view serve them too.
 func TestShardActsAtOnceWhenAMemberLeaves(t *testing.T) {
-	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
+	s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random(), testRowsMax)
 	s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false})
 	coretest.One[LoadShard](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: true, MemberLeft: true}))
 
@@ -67,7 +67,7 @@ func TestShardEmptiesOutboxBeforeItLeaves(t *testing.T) {
 func TestShardIsHandedOver(t *testing.T) {
 	acquired := ViewChanged{Owned: true, Handover: true}
 	unowned := func() *Shard {
-		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random())
+		s := NewShard(alice.Shard(), coretest.NodeA, coretest.Rules(nil, nil), coretest.Random(), testRowsMax)
 		coretest.One[TellNewOwner](t, s.ViewChanged(coretest.StartMs, ViewChanged{Owned: false}))
 		return s
 	}

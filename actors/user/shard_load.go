@@ -34,6 +34,7 @@ func (s *Shard) shardLoaded(wallMs int64, m ShardLoaded) {
 	}
 	s.loaded = true
 	s.headCheck.Restart(wallMs, partition.HeadCheckMs)
+	s.scanAtMs = wallMs + scanDelayMs
 	s.conflict.ForgetWinner()
 	s.commits.Version = m.Head.Version
 	s.headSettingsVersion = m.Head.Owner.SettingsVersion
@@ -135,6 +136,17 @@ type runningRead struct {
 	failed       bool          // the previous read has failed
 }
 
+// serveRowRequest answers a user actor from the cache if it can, and otherwise reads the store. If a read is running,
+// the request joins that read. So no later request for a fresh row can find that older read still running.
+func (s *Shard) serveRowRequest(wallMs int64, e RequestRow) {
+	row, cached := s.rows.get(e.User)
+	if e.Fresh || !cached || s.reads[e.User] != nil {
+		s.startRowRead(rowRequest{user: e.User, instance: e.Instance})
+		return
+	}
+	s.sendRow(wallMs, e.User, RowLoaded{Instance: e.Instance, Row: row, Cached: true}, &runningRead{})
+}
+
 // startRowRead asks the store for a user's row, unless a read is already running. If the user's actor is replaced
 // during the read, the newest actor gets the row.
 func (s *Shard) startRowRead(request rowRequest) {
@@ -148,9 +160,7 @@ func (s *Shard) startRowRead(request rowRequest) {
 	read.failed = read.failed || request.failed
 }
 
-// finishRowRead corrects the row from the store with what the shard knows, and sends the result to the user actor. The
-// row must match the shard's present state, because the actor applies the shard's later messages to it.
-// If the row reveals a commit of another owner, the shard unloads instead.
+// finishRowRead passes a row from the store on to the user actor, or schedules another read after a failure.
 func (s *Shard) finishRowRead(wallMs int64, m RowRead) {
 	read := s.reads[m.User]
 	if m.Generation != s.generation || !s.loaded || read == nil {
@@ -163,11 +173,20 @@ func (s *Shard) finishRowRead(wallMs int64, m RowRead) {
 		s.rowRequests = append(s.rowRequests, retry) // the next ShardTick reads again
 		return
 	}
-	loaded := RowLoaded{Generation: s.generation, Instance: read.instance, Row: m.Row, Rules: s.rules}
+	s.sendRow(wallMs, m.User, RowLoaded{Instance: read.instance, Row: m.Row}, read)
+}
+
+// sendRow corrects a row from the store or the cache with what the shard knows, and sends the result to the user actor.
+// The row must match the shard's present state, because the actor applies the shard's later messages to it.
+// If the row reveals a commit of another owner, the shard unloads instead.
+func (s *Shard) sendRow(wallMs int64, user board.UserID, loaded RowLoaded, read *runningRead) {
+	loaded.Generation = s.generation
+	loaded.Rules = s.rules
+	storedBan := loaded.Row.Ban
 	row := &loaded.Row
 	// The store may be ahead, and show the placement of the commit in flight. Leave that placement out of the row until
 	// the shard knows the outcome of the commit.
-	latest := s.newestEntry[m.User]
+	latest := s.newestEntry[user]
 	if latest != nil && latest.state < entryPending { // queued or sealed
 		loaded.UnrecordedPlacement = new(latest.OutboxRecord) // a copy, because the next commit changes the entry
 		if latest.state == entrySealed && row.Turn == latest.Turn && row.Nonce == latest.Nonce {
@@ -180,7 +199,7 @@ func (s *Shard) finishRowRead(wallMs int64, m RowRead) {
 	}
 	var recorded *outboxEntry // the outbox entry of the row's placement, if any
 	for _, entry := range s.outbox {
-		if entry.User == m.User && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
+		if entry.User == user && entry.Kind == board.KindUser && entry.Turn >= row.Turn {
 			recorded = entry
 			*row = rowOf(entry)
 		}
@@ -192,26 +211,29 @@ func (s *Shard) finishRowRead(wallMs int64, m RowRead) {
 		s.unload(wallMs)
 		return
 	}
-	row.Ban = s.newestBan(m, read)
-	s.tell(m.User, loaded)
+	row.Ban = s.newestBan(user, storedBan, read)
+	if !loaded.Cached {
+		s.rows.put(user, row)
+	}
+	s.tell(user, loaded)
 	// Repeat any notice of a delay, which may have gone to an earlier actor of this user.
 	if loaded.UnrecordedPlacement != nil && latest.answeredUnknown {
-		s.tell(m.User, RecordingIsSlow{Turn: latest.Turn})
+		s.tell(user, RecordingIsSlow{Turn: latest.Turn})
 	}
 	if recorded != nil && recorded.answeredCharged {
-		s.tell(m.User, ApplyingIsSlow{Turn: recorded.Turn, Rules: s.rules})
+		s.tell(user, ApplyingIsSlow{Turn: recorded.Turn, Rules: s.rules})
 	}
 }
 
 // newestBan returns the ban that applies to the user's next placement. Uncommitted bans count too, because a commit
 // writes its bans before it checks its placements.
-func (s *Shard) newestBan(m RowRead, read *runningRead) store.Ban {
-	newest := m.Row.Ban
+func (s *Shard) newestBan(user board.UserID, stored store.Ban, read *runningRead) store.Ban {
+	newest := stored
 	if read.hasBan {
 		newest = read.row.Ban
 	}
 	for _, request := range slices.Concat(s.sealed.bans, s.bans) {
-		if request.User == m.User {
+		if request.User == user {
 			newest = request.ban()
 		}
 	}

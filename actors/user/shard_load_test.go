@@ -125,7 +125,7 @@ func TestShardLoads(t *testing.T) {
 	f.commit()
 	lastAt := f.shard.lastAtMs
 
-	f.shard = NewShard(f.index, coretest.NodeB, f.rules, coretest.Random())
+	f.shard = NewShard(f.index, coretest.NodeB, f.rules, coretest.Random(), testRowsMax)
 	f.nowMs -= 5000
 	effects := f.load(f.send(ShardTick{}))
 	if sent := coretest.One[SendPlacements](t, effects).Message; len(sent.Placements) != 1 || sent.LowWater != 2 || sent.From != coretest.NodeB.Address {
@@ -144,7 +144,7 @@ func TestShardLoads(t *testing.T) {
 		newer := coretest.Rules(f.rules, nil)
 		f.send(SettingsChanged{newer})
 		f.commit()
-		late := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
+		late := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random(), testRowsMax)
 		load := coretest.One[LoadShard](t, late.Receive(f.nowMs, ShardTick{}))
 		loaded := ShardLoaded{Generation: load.Generation, Head: f.store.Head(store.Shard(f.index))}
 		coretest.None[LoadShard](t, late.Receive(f.nowMs, loaded))
@@ -156,7 +156,7 @@ func TestShardLoads(t *testing.T) {
 		}
 	})
 	t.Run("bytes that do not decode are reported", func(t *testing.T) {
-		bad := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
+		bad := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random(), testRowsMax)
 		load := coretest.One[LoadShard](t, bad.Receive(f.nowMs, ShardTick{}))
 		head := store.Head{Version: 3, State: []byte{77}}
 		if p := coretest.One[ReportProblem](t, bad.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Head: head})); p.Err == nil || bad.loaded {
@@ -170,7 +170,7 @@ func TestShardLoads(t *testing.T) {
 		}
 	})
 	t.Run("a failed load is retried", func(t *testing.T) {
-		s := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
+		s := NewShard(f.index, coretest.NodeA, f.rules, coretest.Random(), testRowsMax)
 		load := coretest.One[LoadShard](t, s.Receive(f.nowMs, ShardTick{}))
 		s.HandleUserRequest(f.nowMs, RequestRow{User: alice, Generation: load.Generation, Instance: 7})
 		effects := s.Receive(f.nowMs, ShardLoaded{Generation: load.Generation, Failed: true})
@@ -220,7 +220,8 @@ func TestShardHealth(t *testing.T) {
 
 func TestShardSendsCurrentRows(t *testing.T) {
 	read := func(t *testing.T, f *shardFixture) ReadRow {
-		return coretest.One[ReadRow](t, f.fromUser(RequestRow{User: alice, Generation: f.shard.Generation()}))
+		request := RequestRow{User: alice, Generation: f.shard.Generation(), Fresh: true}
+		return coretest.One[ReadRow](t, f.fromUser(request))
 	}
 	answer := func(f *shardFixture, e ReadRow, row store.UserRow) []ShardEffect {
 		return f.send(RowRead{Generation: e.Generation, User: alice, Row: row})
@@ -293,7 +294,7 @@ func TestShardSendsCurrentRows(t *testing.T) {
 	})
 	t.Run("once the shard is loaded", func(t *testing.T) {
 		f := newShardFixture(t)
-		f.shard = NewShard(f.index, coretest.NodeA, f.rules, coretest.Random())
+		f.shard = NewShard(f.index, coretest.NodeA, f.rules, coretest.Random(), testRowsMax)
 		effects := f.fromUser(RequestRow{User: alice, Generation: f.shard.Generation()})
 		coretest.None[ReadRow](t, effects)
 		coretest.One[ReadRow](t, f.load(effects))
@@ -344,7 +345,7 @@ func TestShardIgnoresEarlierGenerations(t *testing.T) {
 			t.Errorf("%T caused %+v, want nothing", e, effects)
 		}
 	}
-	if NewShard(3, coretest.NodeA, f.rules, coretest.Random()).Generation() == 0 {
+	if NewShard(3, coretest.NodeA, f.rules, coretest.Random(), testRowsMax).Generation() == 0 {
 		t.Error("the first generation is the same for every core")
 	}
 	f.commit()

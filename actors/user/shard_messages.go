@@ -29,6 +29,13 @@ type RowRead struct {
 	Failed     bool
 }
 
+// RowsScanned contains a page of the shard's rows, by ascending key. From: the store.
+type RowsScanned struct {
+	Generation uint64
+	Rows       []store.Row // ScanPageRows rows, or fewer in the last page
+	Failed     bool
+}
+
 // ShardSlotGranted gives the shard a store slot. From: package storeio. Answer: MakeShardCommit or DropShardSlot.
 type ShardSlotGranted struct{}
 
@@ -70,6 +77,7 @@ type ShardReleased struct{ Shard int }
 func (ShardReleased) shardMessage()       {}
 func (ShardLoaded) shardMessage()         {}
 func (RowRead) shardMessage()             {}
+func (RowsScanned) shardMessage()         {}
 func (ShardSlotGranted) shardMessage()    {}
 func (ShardCommitDone) shardMessage()     {}
 func (PlacementsConfirmed) shardMessage() {}
@@ -101,6 +109,12 @@ type LoadShard struct{ Generation uint64 }
 type ReadRow struct {
 	Generation uint64
 	User       board.UserID
+}
+
+// ScanRows asks the store for the page of the shard's rows that follows the key After. Answer: RowsScanned.
+type ScanRows struct {
+	Generation uint64
+	After      string
 }
 
 // TakeShardSlot asks for a store slot. Answer: ShardSlotGranted.
@@ -167,6 +181,7 @@ func (TellUsers) shardEffect()          {}
 func (SendPlacements) shardEffect()     {}
 func (LoadShard) shardEffect()          {}
 func (ReadRow) shardEffect()            {}
+func (ScanRows) shardEffect()           {}
 func (TakeShardSlot) shardEffect()      {}
 func (MakeShardCommit) shardEffect()    {}
 func (DropShardSlot) shardEffect()      {}

@@ -128,8 +128,8 @@ func (s *Shard) dropRemoved(removals []*outboxEntry) {
 		if s.newestEntry[entry.User] == entry {
 			delete(s.newestEntry, entry.User)
 		}
-		// A running read of the user's row may miss this placement, and finishRowRead will no longer find the placement
-		// in the outbox.
+		// A running read of the user's row may miss this placement, and sendRow will no longer find the placement in
+		// the outbox.
 		if read := s.reads[entry.User]; read != nil && entry.Turn >= read.row.Turn {
 			row := rowOf(entry)
 			row.Ban = read.row.Ban

@@ -38,6 +38,7 @@ type User struct {
 
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
+	wantsFreshRow     bool // a refusal waits for the row, so the row must come from the store
 	rowIsFresh        bool // set while serveAll serves a request that arrived before the read of the row began
 	waitingBeforeRead int  // how many of the waitingRequests arrived before the read of the row began
 	row               store.UserRow
@@ -130,17 +131,12 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 func (u *User) emit(e Effect) { u.out = append(u.out, e) }
 
 // checkIdle tells the shard whether the actor may be stopped. A running cooldown needs no actor, because the next actor
-// computes the cooldown from the stored row. The copy in IdleReply.Row saves reading that row again.
+// computes the cooldown from the stored row.
 func (u *User) checkIdle(wallMs int64, m CheckIdle) {
-	reply := IdleReply{
+	u.emit(IdleReply{
 		User: u.id, MessageCount: m.MessageCount, Idle: !u.Busy() && !u.rowRequested,
-		Sessions: slices.Clone(u.sessions),
-	}
-	if u.loaded && len(u.sessions) > 0 {
-		reply.Row = new(u.row)
-		reply.InCooldown = u.waitEndsMs > wallMs
-	}
-	u.emit(reply)
+		Sessions: slices.Clone(u.sessions), InCooldown: u.waitEndsMs > wallMs,
+	})
 }
 
 // serve handles a request once the row is loaded.

@@ -20,7 +20,7 @@ func (u *User) waitForRow(m Message) {
 	if !u.rowRequested {
 		u.rowRequested = true
 		u.waitingBeforeRead = len(u.waitingRequests)
-		u.emit(RequestRow{User: u.id, Generation: u.generation, Instance: u.instance})
+		u.emit(RequestRow{User: u.id, Generation: u.generation, Instance: u.instance, Fresh: u.wantsFreshRow})
 	}
 }
 
@@ -37,6 +37,7 @@ func (u *User) rereadRowOrAnswerBusy(m PlaceTile) {
 		return
 	}
 	u.loaded = false
+	u.wantsFreshRow = true
 	u.waitForRow(m)
 }
 
@@ -55,8 +56,12 @@ func (u *User) rowLoaded(wallMs int64, m RowLoaded) {
 		return
 	}
 	u.rowRequested = false
+	u.wantsFreshRow = false
 	u.loaded = true
 	u.row = m.Row
+	if m.Cached {
+		beforeRead = 0 // the cache had the row before any of the requests arrived
+	}
 	switch p := m.UnrecordedPlacement; {
 	case m.AwaitsBlock:
 		u.placing = inheritedPlacing(&u.row)

@@ -68,6 +68,7 @@ type RowLoaded struct {
 	// core.
 	Instance    uint64
 	Row         store.UserRow // zero for a new user; includes bans that are being recorded
+	Cached      bool          // the row comes from the shard's memory, so it is not fresh
 	AwaitsBlock bool          // the row's placement is recorded, but not on the board yet
 	// UnrecordedPlacement is a queued or sealed placement that an earlier actor of this user asked for, or nil.
 	UnrecordedPlacement *store.OutboxRecord
@@ -164,6 +165,7 @@ type RequestRow struct {
 	User       board.UserID
 	Generation uint64
 	Instance   uint64 // identifies the user core that asks
+	Fresh      bool   // the shard must read the store, and not use its cache
 }
 
 // RequestPlacement asks the shard to record a placement. RowBefore is the user's row as the user actor knows it. To:
@@ -198,8 +200,7 @@ type IdleReply struct {
 	MessageCount uint64
 	Idle         bool
 	Sessions     []SessionRef
-	Row          *store.UserRow // the user's row if it is loaded and the user has sessions; otherwise nil
-	InCooldown   bool           // Row is set, and the user may not place yet
+	InCooldown   bool // the user may not place yet
 }
 
 func (Answer) userEffect()           {}

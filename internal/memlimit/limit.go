@@ -80,6 +80,9 @@ func (l Limit) ResponseCacheBytes() int64 { return l.share(32, 256<<20, 256<<20)
 // CachedPlayers returns for how many players a node caches the name and the network. Each takes about 500 bytes.
 func (l Limit) CachedPlayers() int { return int(l.share(8<<10, 1<<19, 1<<17)) }
 
+// CachedUserRows returns for how many players a node caches the last placement and the ban. Each takes about 130 bytes.
+func (l Limit) CachedUserRows() int { return int(l.share(2<<10, 1<<22, 1<<20)) }
+
 // goBytes returns the part of the limit that the Go runtime may use.
 func (l Limit) goBytes() int64 {
 	bytes := int64(l) - int64(l)/10 - codeBytes

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -78,6 +79,45 @@ func (s *Calls) readRow(reader store.RowReader, generation uint64, userID board.
 		s.node.StoreFailed("read_row", store.Shard(userID.Shard()).String(), err)
 	}
 	return user.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil}
+}
+
+// After each page of a scan, a node pauses its scans for scanPauseFactor times as long as the page took, within these
+// limits. So a busy store or a busy node slows the scans, and they leave room for placements.
+const (
+	scanPauseFactor = 3
+	scanPauseMsMin  = 20
+	scanPauseMsMax  = 5000
+)
+
+// ScanRows reads a page of a shard's rows, and sends user.RowsScanned to the shard.
+func (s *Calls) ScanRows(to *actor.PID, index int, e user.ScanRows) {
+	s.scans.take(func() {
+		s.node.Env.Go(func() {
+			startMs := s.node.MonoMs()
+			s.node.Env.Send(to, s.scanRows(store.Shard(index), e))
+			tookMs := s.node.MonoMs() - startMs
+			pauseMs := min(max(scanPauseFactor*tookMs, scanPauseMsMin), scanPauseMsMax)
+			s.node.Env.Sleep(time.Duration(pauseMs) * time.Millisecond)
+			s.scans.release()
+		})
+	})
+}
+
+func (s *Calls) scanRows(p store.Partition, e user.ScanRows) user.RowsScanned {
+	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
+	defer cancel()
+	page := user.RowsScanned{Generation: e.Generation}
+	for row, err := range s.node.Store.Rows(ctx, p, e.After) {
+		if err != nil {
+			s.node.StoreFailed("read_row", p.String(), err)
+			return user.RowsScanned{Generation: e.Generation, Failed: true}
+		}
+		page.Rows = append(page.Rows, row)
+		if len(page.Rows) == user.ScanPageRows {
+			break
+		}
+	}
+	return page
 }
 
 // plannerCache keeps the planner of the running job. A planner computes which tiles a rollback or a stamp must write.

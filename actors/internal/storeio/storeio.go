@@ -43,6 +43,7 @@ type Calls struct {
 	blockCalls   *semaphore // limits concurrent reads and snapshots of blocks
 	rowReads     *semaphore // limits concurrent reads of rows for user actors
 	sessionReads *semaphore // limits concurrent reads of rows for new sessions
+	scans        *semaphore // lets one shard at a time read a page of its rows
 	sessionQueue sessionQueue
 	planning     plannerCache
 }
@@ -61,6 +62,7 @@ func New(n *node.State, crash func(point string)) *Calls {
 		blockCalls:   newSemaphore(blockCallsMax),
 		rowReads:     newSemaphore(rowReadsMax),
 		sessionReads: newSemaphore(sessionReads),
+		scans:        newSemaphore(1),
 	}
 }
 

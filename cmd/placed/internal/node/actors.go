@@ -55,6 +55,7 @@ func (n *Node) actorsConfig() actors.Config {
 	config.Board, config.Version, config.Commit = n.config.NewBoard, n.config.Version, n.config.Commit
 	config.Roster, _ = n.store.(store.Roster)
 	config.Memory = n.config.Memory
+	config.CachedRows = n.config.Memory.CachedUserRows()
 	config.CrashPoint = n.deps.CrashPoint
 	if n.deps.Clock != nil {
 		config.Clock = n.deps.Clock
