@@ -46,6 +46,7 @@ type member struct {
 	cut         bool // nothing reaches it, nothing leaves it
 
 	lacksFacts bool // the node stands for a release that cannot decode player.Facts
+	lacksTurns bool // the node stands for a release that neither sends nor decodes envelope.TurnBegun
 }
 
 func newTestNet() *testNet {
@@ -147,6 +148,12 @@ func (m *member) Send(to string, data []byte) bool {
 	if receiver.lacksFacts && hasFacts(data) {
 		return true
 	}
+	if m.lacksTurns && isTurnReport(data) {
+		return true
+	}
+	if receiver.lacksTurns && isTurnReport(data) {
+		receiver.node.t.Error("an older node got a message that it cannot decode")
+	}
 	bytes := slices.Clone(data)
 	time.AfterFunc(time.Duration(1+m.net.random.IntN(5))*time.Millisecond, func() {
 		m.net.mu.Lock()
@@ -163,7 +170,16 @@ func (m *member) level() int {
 	if m.lacksFacts {
 		return feature.PlayerFactsLevel - 1
 	}
+	if m.lacksTurns {
+		return feature.TurnReportsLevel - 1
+	}
 	return feature.Level()
+}
+
+func isTurnReport(data []byte) bool {
+	message, _ := envelope.Decode(data)
+	_, ok := message.(envelope.TurnBegun)
+	return ok
 }
 
 func hasFacts(data []byte) bool {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
+	"github.com/placed-board/placed/store/mem"
 )
 
 // TestRemotePlacementsFollowTheirShard sends placements to shards and regions of a node that has just died. Each must be accepted soon after the
@@ -49,25 +50,33 @@ func TestRemotePlacementsFollowTheirShard(t *testing.T) {
 func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
-		members := []*member{net.start(t, "a:1", noCooldown), net.start(t, "b:1", noCooldown)}
+		other, owner := net.start(t, "a:1", noCooldown), net.start(t, "b:1", noCooldown)
 		<-time.After(2 * time.Second)
+		if other.node.router.OwnsShard(board.UserID("ann").Shard()) {
+			other, owner = owner, other
+		}
+		// A report and its answer must not overtake each other, so commits take longer than the network.
+		owner.node.scriptStore(func(mem.Call) mem.Outcome { return mem.Normal().After(10 * time.Millisecond) })
 		var previousMs int64
-		for nonce := range uint64(4) {
-			via, told := members[nonce%2], make(chan [2]int64, 2)
-			want := [2]int64{}
-			if via.node.Sessions.router.OwnsShard(board.UserID("ann").Shard()) {
-				want = [2]int64{int64(nonce + 1), previousMs}
+		for i, c := range []struct{ via, older *member }{
+			{owner, nil}, {other, nil}, {owner, nil}, {other, owner}, {other, other}, {other, nil},
+		} {
+			net.locked(func() { owner.lacksTurns, other.lacksTurns = c.older == owner, c.older == other })
+			var want [2]int64
+			if c.older == nil {
+				want = [2]int64{int64(i + 1), previousMs}
 			}
 			previousMs = time.Now().UnixMilli()
-			o := via.node.Place(t.Context(), board.PlaceRequest{User: "ann", Nonce: nonce + 1}, player.Sender{OnTurn: func(turn uint64, previousMs int64) {
-				told <- [2]int64{int64(turn), previousMs}
-			}})
+			told := make(chan [2]int64, 2)
+			onTurn := func(turn uint64, previousMs int64) { told <- [2]int64{int64(turn), previousMs} }
+			request := board.PlaceRequest{User: "ann", Nonce: uint64(i + 1)}
+			o := c.via.node.Place(t.Context(), request, player.Sender{OnTurn: onTurn})
 
 			if o.Verdict != board.VerdictAccepted || len(told) != 1 {
-				t.Fatalf("placement %d: got %+v, and %d calls", nonce+1, o, len(told))
+				t.Fatalf("placement %d: got %+v, and %d calls", i+1, o, len(told))
 			}
 			if got := <-told; got[0] != want[0] || got[1] < want[1] || got[1] >= want[1]+1000 {
-				t.Errorf("placement %d: got turn and time %v, want %v", nonce+1, got, want)
+				t.Errorf("placement %d: got turn and time %v, want %v", i+1, got, want)
 			}
 			<-time.After(time.Second)
 		}

@@ -71,6 +71,8 @@ func (d *decoder) message(kind messageKind) any {
 		return ClockProbe{SentMs: d.int()}
 	case kindClockReply:
 		return ClockReply{SentMs: d.int(), WallMs: d.int()}
+	case kindTurnBegun:
+		return TurnBegun{To: wire.SessionID(d.fixed64()), Nonce: d.fixed64(), Turn: d.uint(), PreviousMs: d.int()}
 	case kindTileRequest:
 		return TileRequest{At: d.point(), To: d.sessionRef()}
 	case kindTileReply:

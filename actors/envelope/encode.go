@@ -50,6 +50,7 @@ const (
 	kindPlaceTileWithFacts
 	kindClockProbe
 	kindClockReply
+	kindTurnBegun
 )
 
 // Encode returns the envelope for a message. It panics if messages of this type never travel between nodes.
@@ -98,6 +99,12 @@ func Encode(message any) []byte {
 		e.kind(kindClockReply)
 		e.int(m.SentMs)
 		e.int(m.WallMs)
+	case TurnBegun:
+		e.kind(kindTurnBegun)
+		e.fixed64(uint64(m.To))
+		e.fixed64(m.Nonce)
+		e.uint(m.Turn)
+		e.int(m.PreviousMs)
 	case TileRequest:
 		e.kind(kindTileRequest)
 		e.point(m.At)

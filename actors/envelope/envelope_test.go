@@ -82,6 +82,7 @@ func envelopeCases() map[string]any {
 		}},
 		"clock probe": ClockProbe{SentMs: 5000},
 		"clock reply": ClockReply{SentMs: 5000, WallMs: 1_700_000_000_000},
+		"turn begun":  TurnBegun{To: 5, Nonce: 42, Turn: 3, PreviousMs: 1_700_000_000_000},
 		"watchers":    WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
 			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
@@ -135,8 +136,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindClockReply) {
-		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindClockReply)
+	if len(cases) > 0 || len(kinds) != int(kindTurnBegun) {
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindTurnBegun)
 	}
 }
 

@@ -49,6 +49,15 @@ type NodeStatus struct {
 // logs a decoding error.
 type WatcherShare struct{ Count int }
 
+// TurnBegun has the arguments for the player.OnTurn of a placement. From: the owner of the user's shard. To: the node
+// of the session, if its feature level is at least feature.TurnReportsLevel.
+type TurnBegun struct {
+	To         wire.SessionID
+	Nonce      uint64 // identifies the placement
+	Turn       uint64
+	PreviousMs int64 // the time of the user's previous placement, in Unix milliseconds
+}
+
 // ClockProbe asks a node for its time. Releases up to 0.6.0 cannot decode it. Answer: ClockReply.
 type ClockProbe struct {
 	SentMs int64 // the sender's monotonic clock

@@ -28,7 +28,7 @@ type PlaceTile struct {
 	Rules     *partition.Rules // set by the shard
 	Facts     player.Facts     // what the sign-in says about the person
 	// OnTurn gives the transport the turn and the previous placement's time, for its record of players' networks.
-	// OnTurn is called after the user's checks pass, or with zeros before the message leaves this node. It may be nil.
+	// OnTurn is called after the user's checks pass. It may be nil. Package router carries the call between nodes.
 	OnTurn player.OnTurn
 }
 

@@ -66,6 +66,10 @@ var (
 // It is no Feature, because nothing waits for it: an older node gets the placement without the facts.
 const PlayerFactsLevel = 4
 
+// TurnReportsLevel is the level from which a node can decode an owner's report of a placement's turn.
+// Nothing waits for it either: an older node gets no report, and reads the store instead.
+const TurnReportsLevel = 5
+
 var all []Feature
 
 func add(level int, name string) Feature { return addFeature(Feature{Name: name, Level: level}) }

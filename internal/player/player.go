@@ -25,7 +25,8 @@ type Sender struct {
 
 // OnTurn is called when a new placement has passed the user actor's checks. It gets the placement's turn, and the time
 // of the user's previous placement in Unix milliseconds. These values save the transport a read of the store.
-// If the user actor runs on another node, both values are zero. OnTurn must not block.
+// Both values are zero if the user actor runs on another node, and that node has not reported them.
+// OnTurn must not block, and may be called more than once.
 type OnTurn = func(turn uint64, previousMs int64)
 
 // Session describes the person who opens a websocket session. The zero value is a spectator.

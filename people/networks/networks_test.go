@@ -43,7 +43,7 @@ func lookUp(t *testing.T, s *Service, user board.UserID) board.Painter {
 	return p
 }
 
-// recordNow records a user whose turn is not known, as on an edge.
+// recordNow records a user whose turn is not known.
 func recordNow(s *Service, user board.UserID, from Origin, arrivedMs int64) {
 	if onTurn := s.Record(user, from, arrivedMs); onTurn != nil {
 		onTurn(0, 0)
@@ -405,7 +405,7 @@ func TestReturningPlayersCostNoRead(t *testing.T) {
 			"in the first turns":   {checkedTurns, saltMs + 1, true},
 			"in a checked turn":    {2 * recheckEvery, saltMs + 1, true},
 			"last before the salt": {checkedTurns + 1, saltMs - 1, true},
-			"on another node":      {0, 0, true},
+			"in an unknown turn":   {0, 0, true},
 		} {
 			s.Record(user, Origin{Network: school}, 0)(c.turn, c.previousMs)
 			synctest.Wait()

@@ -17,15 +17,24 @@ import (
 func (r *Router) placementForOlderOwner(address string, message any) (user.PlaceTile, bool) {
 	addressed, _ := message.(user.Addressed)
 	place, isPlacement := addressed.Message.(user.PlaceTile)
-	if !isPlacement || place.Facts == (player.Facts{}) || r.node.Network == nil {
+	if !isPlacement || place.Facts == (player.Facts{}) {
 		return user.PlaceTile{}, false
+	}
+	level, isMember := r.levelOf(address)
+	return place, isMember && level < feature.PlayerFactsLevel
+}
+
+// levelOf returns the feature level of the node at address, or 0 if that node is no member.
+func (r *Router) levelOf(address string) (level int, isMember bool) {
+	if r.node.Network == nil {
+		return 0, false
 	}
 	for _, member := range r.node.Network.Members() {
 		if member.Address == address {
-			return place, member.Level < feature.PlayerFactsLevel
+			return member.Level, true
 		}
 	}
-	return user.PlaceTile{}, false
+	return 0, false
 }
 
 // sendWithoutFactsOrRefuse refuses a placement during the newcomers' wait, and otherwise sends it without its facts.

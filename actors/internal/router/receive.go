@@ -20,7 +20,7 @@ func (r *Router) Receive(message any) {
 	}
 	switch m := message.(type) {
 	case user.Addressed:
-		r.receiveForUser(m)
+		r.receiveForUser(r.withTurnReport(m))
 	case region.ApplyPlacements:
 		r.receivePlacements(m)
 	case user.PlacementsConfirmed:
@@ -47,6 +47,8 @@ func (r *Router) Receive(message any) {
 		r.finishWaiter(m.To, func(w waiter) { w.tile(m.Tile) })
 	case envelope.JobsReply:
 		r.finishWaiter(m.To, func(w waiter) { w.jobs(m) })
+	case envelope.TurnBegun:
+		r.remote.turnBegun(m)
 	case envelope.ToSession:
 		r.toLocalSession(m.To, m.Message)
 	}

@@ -58,6 +58,7 @@ func (t *remotePlacements) add(m user.PlaceTile, to string) {
 		stripe.replaced = map[wire.SessionID]board.PlaceRequest{}
 	}
 	stripe.beginAttempt(id, m.Request.Nonce)
+	stripe.tracked[id].callOnTurn(0, 0)
 	stripe.tracked[id] = &remotePlacement{message: m, to: to}
 	if _, ok := stripe.acceptedTurn[id]; !ok {
 		stripe.acceptedTurn[id] = 0 // recordAnswer updates only the sessions that have an entry
@@ -85,6 +86,7 @@ func (t *remotePlacements) forget(id wire.SessionID) {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
+	stripe.tracked[id].callOnTurn(0, 0)
 	delete(stripe.tracked, id)
 	delete(stripe.acceptedTurn, id)
 	delete(stripe.replaced, id)
@@ -113,6 +115,9 @@ func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOu
 			return unknownInsteadOf(outcome, earlier.Colour)
 		}
 		return outcome
+	}
+	if outcome.Verdict != board.VerdictRefused {
+		p.callOnTurn(0, 0)
 	}
 	if outcome.Verdict == board.VerdictCharged {
 		return outcome // the outcome is provisional: "accepted" will follow

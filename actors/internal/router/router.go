@@ -8,8 +8,8 @@
 //	broadcast.go  to all actors of this node, when the settings or the owners change
 //	receive.go    from other nodes
 //
-// ownership.go finds the owners, and remote_placements.go resends orphans. older_owner.go adapts placements for an
-// owner that runs an older release.
+// ownership.go finds the owners, and remote_placements.go resends orphans. remote_turns.go brings a placement's
+// turn back from the owner. older_owner.go adapts placements for an owner that runs an older release.
 //
 // The package uses these terms:
 //   - A view is one version of the cluster's list of members. It determines the owner of each shard and region.
@@ -91,6 +91,8 @@ func (r *Router) Place(m user.PlaceTile) {
 	}
 	// Track the placement, so that it can be resent if the owner leaves without answering.
 	r.remote.add(m, owner)
+	m.OnTurn = nil // the tracked copy keeps the callback; see remote_turns.go
+	addressed.Message = m
 	handled := r.sendToRemoteShard(owner, addressed) // sent, or refused here during the newcomers' wait (older_owner.go)
 	if handled {
 		return
@@ -174,8 +176,7 @@ func (r *Router) prepareForRemote(message any) any {
 	switch m := message.(type) {
 	case user.Addressed:
 		if place, ok := m.Message.(user.PlaceTile); ok && place.OnTurn != nil {
-			// OnTurn tells the transport the placement's turn, and the time of the user's previous placement.
-			// Only the shard's owner knows these values, so pass 0 for unknown.
+			// The placement is being forwarded or resent, because its shard is moving. Zeros say "turn unknown".
 			place.OnTurn(0, 0)
 		}
 	case user.StartJob:
