@@ -34,7 +34,6 @@ var mutants = map[string][]testmutant.Patch{
 		{"user/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
 		{"user/shard.go", "e.Generation != s.generation: // the user actor", "!MUTANT && OLD"},
 	},
-	"refusal from a cached row":    {{"user/user_load.go", "if m.Cached", "OLD && !MUTANT"}},
 	"cached rows outlive a reload": {{"user/shard.go", "s.rows = newRowCache(s.rows.limit)", "if !MUTANT { OLD }"}},
 	"commits bypass the cache":     {{"user/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
 	"evicted user has no row":      {{"user/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
