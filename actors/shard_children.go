@@ -175,7 +175,7 @@ func (a *shardActor) handleWithoutActor(ctx actor.Context, m user.Addressed) boo
 	return false
 }
 
-// readForParked gets a parked user's row from the cache or the store. answerParked then sends the sessions their status.
+// readForParked gets a parked user's row from the cache or the store. answerParked then sends the status.
 func (a *shardActor) readForParked(
 	ctx actor.Context, userID board.UserID, parked *parkedUser, sessions ...user.SessionRef,
 ) {
