@@ -26,6 +26,11 @@ func (g guarded) ConfirmedRow(ctx context.Context, p Partition, key string) ([]b
 	return Confirmed(g.Store).Row(ctx, p, key)
 }
 
+// ConfirmedJournal implements ConfirmedJournalReader, for the same reason.
+func (g guarded) ConfirmedJournal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error] {
+	return ConfirmedJournals(g.Store).Journal(ctx, p, from)
+}
+
 // JournalRange implements RangeReader, for the same reason.
 func (g guarded) JournalRange(ctx context.Context, p Partition, from, last uint64) iter.Seq2[JournalEntry, error] {
 	return UpTo(g.Store, last).Journal(ctx, p, from)

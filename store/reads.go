@@ -50,6 +50,28 @@ type Follower interface {
 	Seen() Store
 }
 
+// ConfirmedJournalReader is a Store that reads a journal more cheaply if the result need not be linearizable.
+type ConfirmedJournalReader interface {
+	// ConfirmedJournal is like Journal, but may miss a commit whose writer has not learned that it was applied.
+	ConfirmedJournal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error]
+}
+
+// ConfirmedJournals returns a view of a store that reads journals with ConfirmedJournal, if the store has that.
+// Use it for polls. Cassandra writes to its disk for each linearizable read, even if the read finds nothing new.
+func ConfirmedJournals(st Journals) Journals {
+	if reader, ok := st.(ConfirmedJournalReader); ok {
+		return confirmedJournals{reader}
+	}
+	return st
+}
+
+type confirmedJournals struct{ reader ConfirmedJournalReader }
+
+// Journal implements Journals.
+func (c confirmedJournals) Journal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error] {
+	return c.reader.ConfirmedJournal(ctx, p, from)
+}
+
 // BlockEntry is an entry of a block's journal, with its place there.
 type BlockEntry struct {
 	board.CommitRef

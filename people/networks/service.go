@@ -99,22 +99,26 @@ func (s *Service) Close() {
 func (s *Service) poll(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	_, err := s.changeState(upkeep.Mark(ctx), func(st *state, nowMs int64) error {
+	_, err := s.changeState(upkeep.Mark(ctx), store.Confirmed(s.cfg.Store), func(st *state, nowMs int64) error {
 		st.expire(nowMs)
 		return nil
 	})
 	return err
 }
 
-// changeState changes the state in the store, and then the node's copy.
-func (s *Service) changeState(ctx context.Context, change func(st *state, nowMs int64) error) (*state, error) {
+// changeState changes the state in the store, and then the node's copy. first makes the first read.
+func (s *Service) changeState(
+	ctx context.Context, first store.RowReader, change func(st *state, nowMs int64) error,
+) (*state, error) {
 	select {
 	case s.changing <- struct{}{}:
 		defer func() { <-s.changing }()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("networks: wait for the store: %w", ctx.Err())
 	}
-	st, err := stateRow.update(ctx, s.cfg.Store, func(st *state) error { return change(st, time.Now().UnixMilli()) })
+	st, err := stateRow.updateAfter(ctx, first, s.cfg.Store, func(st *state) error {
+		return change(st, time.Now().UnixMilli())
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +134,7 @@ func (s *Service) CloseNetwork(ctx context.Context, network string, untilMs int6
 		return fmt.Errorf("%w: %.40q is not the ID of a network. Take it from the list of painters",
 			board.ErrRefused, network)
 	}
-	_, err := s.changeState(ctx, func(st *state, nowMs int64) error {
+	_, err := s.changeState(ctx, s.cfg.Store, func(st *state, nowMs int64) error {
 		return st.setClosed(network, untilMs, nowMs)
 	})
 	return err

@@ -159,7 +159,7 @@ func (s *Service) currentSalt(ctx context.Context) (salt, error) {
 	if current, ok := s.known.Load().saltInUse(time.Now().UnixMilli()); ok {
 		return current, nil
 	}
-	st, err := s.changeState(ctx, func(st *state, nowMs int64) error {
+	st, err := s.changeState(ctx, s.cfg.Store, func(st *state, nowMs int64) error {
 		st.renewSalt(nowMs)
 		return nil
 	})

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gocql/gocql"
+
 	"github.com/placed-board/placed/store"
 )
 
@@ -21,7 +23,7 @@ import (
 // progress is what this process knows about a journal's newest version.
 type progress struct {
 	confirmed uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
-	hint      uint64 // where the search for the head starts: confirmed, or a higher version from a snapshot; may be wrong
+	hint      uint64 // where the search for the head starts: confirmed, or a higher version from a snapshot or a poll; may be wrong
 }
 
 // recordConfirmed records a version that the journal has certainly reached.
@@ -69,20 +71,22 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 		return store.Head{}, fmt.Errorf("cassandra: head of %s: %w", p, store.ErrInvalid)
 	}
 	if !p.IsJournal() {
-		return s.readHead(ctx, p, shardHead, int(p.Index))
+		return s.readHead(ctx, gocql.Consistency(s.serial), p, shardHead, int(p.Index))
 	}
-	h, err := s.searchHead(ctx, p)
+	h, err := s.searchHead(ctx, gocql.Consistency(s.serial), p)
 	if err == nil {
 		s.recordConfirmed(p, h.Version)
 	}
 	return h, err
 }
 
-func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, key ...any) (h store.Head, err error) {
+func (s *Store) readHead(
+	ctx context.Context, level gocql.Consistency, p store.Partition, stmt string, key ...any,
+) (h store.Head, err error) {
 	var version int64
 	var rest []byte
 	err = s.request(ctx, requestKind{opHead, p.Class}, "head of "+p.String(), func() error {
-		return s.readSerial(ctx, stmt, key...).Scan(&version, &rest)
+		return s.query(ctx, stmt, key...).Consistency(level).Scan(&version, &rest)
 	})
 	if errors.Is(err, store.ErrNotFound) {
 		return store.Head{}, nil
@@ -99,10 +103,11 @@ func (s *Store) readHead(ctx context.Context, p store.Partition, stmt string, ke
 // searchHead finds the last bucket that has a head. It searches forward from the hint in doubling steps, and bisects
 // once it finds an empty bucket.
 //
-// It is linearizable although it reads several partitions. A head that does not fill its bucket is the journal's head at the
+// With serial reads, it is linearizable although it reads several partitions.
+// A head that does not fill its bucket is the journal's head at the
 // moment of the read, because the next bucket cannot have been open. A full bucket before an empty one is the journal's head
 // at some moment between the two reads, because versions move in steps of one.
-func (s *Store) searchHead(ctx context.Context, p store.Partition) (store.Head, error) {
+func (s *Store) searchHead(ctx context.Context, level gocql.Consistency, p store.Partition) (store.Head, error) {
 	var newest store.Head // the head of bucket number last
 	last, empty := -1, -1 // the highest bucket seen with a head, the lowest seen without one (-1: none yet)
 	step := 1             // doubles with each step forward
@@ -111,7 +116,7 @@ func (s *Store) searchHead(ctx context.Context, p store.Partition) (store.Head, 
 		probe = s.bucket(hint)
 	}
 	for {
-		h, err := s.readHead(ctx, p, journalHead, p.String(), probe)
+		h, err := s.readHead(ctx, level, p, journalHead, p.String(), probe)
 		if err != nil {
 			return store.Head{}, err
 		}

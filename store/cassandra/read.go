@@ -116,6 +116,24 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 	}
 }
 
+// ConfirmedJournal implements store.ConfirmedJournalReader.
+func (s *Store) ConfirmedJournal(
+	ctx context.Context, p store.Partition, from uint64,
+) iter.Seq2[store.JournalEntry, error] {
+	if !p.Valid() || !p.IsJournal() {
+		return s.Journal(ctx, p, from) // reports the error
+	}
+	return func(yield func(store.JournalEntry, error) bool) {
+		head, err := s.searchHead(ctx, s.quorum(), p)
+		if err != nil {
+			yield(store.JournalEntry{}, err)
+			return
+		}
+		s.recordHint(p, head.Version)
+		s.entries(ctx, p, from, head.Version, journalPageRows)(yield)
+	}
+}
+
 // JournalRange implements store.RangeReader.
 func (s *Store) JournalRange(ctx context.Context, p store.Partition, from, last uint64) iter.Seq2[store.JournalEntry, error] {
 	if !p.Valid() || !p.IsJournal() {

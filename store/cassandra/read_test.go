@@ -104,3 +104,42 @@ func TestRowsAreReadInOneRequest(t *testing.T) {
 		t.Errorf("a failed request gives %v, want its own error", err)
 	}
 }
+
+// Every node polls journals several times a second. A poll must see all confirmed commits, also in new buckets.
+// If there are none, it must cost one request.
+func TestConfirmedJournal(t *testing.T) {
+	t.Parallel()
+	cfg, registry := freshSchema(t), prometheus.NewRegistry()
+	writer := smallBuckets(t, cfg)
+	cfg.Metrics = registry
+	reader := smallBuckets(t, cfg)
+	poll := func(from uint64) (versions []uint64) {
+		for e, err := range reader.ConfirmedJournal(t.Context(), store.Block(0), from) {
+			if err != nil {
+				t.Fatal(err)
+			}
+			versions = append(versions, e.Version)
+		}
+		return versions
+	}
+	requests := func() (all float64) {
+		for _, n := range testmetric.Series(t, registry, "placed_cassandra_requests_total") {
+			all += n
+		}
+		return all
+	}
+	next := uint64(1)
+	for _, versions := range [][]uint64{nil, {1}, {2, 3, 4, 5, 6, 7}} {
+		for _, v := range versions {
+			mustApply(t, writer, blockCommit(0, v, v))
+		}
+		if got := poll(next); !slices.Equal(got, versions) {
+			t.Errorf("from %d: got %v, want %v", next, got, versions)
+		}
+		next += uint64(len(versions))
+		before := requests()
+		if got := poll(next); got != nil || requests() != before+1 {
+			t.Errorf("from %d: got %v after %v requests, want nothing after one", next, got, requests()-before)
+		}
+	}
+}

@@ -73,6 +73,8 @@ var (
 	_ store.RangeReader     = (*Store)(nil)
 	_ store.BatchReader     = (*Store)(nil)
 	_ store.ConfirmedReader = (*Store)(nil)
+
+	_ store.ConfirmedJournalReader = (*Store)(nil)
 )
 
 func newStore(session *connection, cfg *Config, dataCentre string) *Store {

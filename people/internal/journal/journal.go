@@ -17,7 +17,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// PollEvery is how often a service calls Poll.
+// PollEvery is how often a service calls Poll. A change of a role, a link or a group must reach every node within
+// a second, also when gossip fails.
 const PollEvery = 400 * time.Millisecond
 
 // Queue is where a decision waits. Each queue has its own limit, so a flood of ordinary decisions cannot crowd out
@@ -104,7 +105,7 @@ func (j *Journal[R]) run() {
 		case r := <-j.queues[Ordinary]:
 			r.done <- j.execute(r)
 		case done := <-j.polls:
-			done <- j.Refresh()
+			done <- j.poll()
 		}
 	}
 }
@@ -135,7 +136,7 @@ func (j *Journal[R]) Await(ctx context.Context, done <-chan error) error {
 	}
 }
 
-// Poll runs Refresh on the journal's goroutine. It is a round for a worker.
+// Poll applies the confirmed records of other nodes, on the journal's goroutine. It is a round for a worker.
 // It also fails while that goroutine is stuck, because the node then misses the records of other nodes.
 func (j *Journal[R]) Poll(ctx context.Context) error {
 	done := make(chan error, 1)

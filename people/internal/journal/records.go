@@ -59,7 +59,7 @@ func (j *Journal[R]) commit(value []byte, isUpkeep bool) (bool, error) {
 		answered := err == nil
 		if answered {
 			var found bool
-			found, err = j.catchUpAndFind(attemptCtx, value)
+			found, err = j.catchUpAndFind(attemptCtx, j.cfg.Store, value)
 			committed = committed || found || result.Applied
 		}
 		cancel()
@@ -86,8 +86,10 @@ func (j *Journal[R]) commit(value []byte, isUpkeep bool) (bool, error) {
 }
 
 // CatchUp applies the records that this node lacks. After Start, only decisions may call it.
-func (j *Journal[R]) CatchUp(ctx context.Context) error {
-	_, err := j.catchUpAndFind(ctx, nil)
+func (j *Journal[R]) CatchUp(ctx context.Context) error { return j.catchUp(ctx, j.cfg.Store) }
+
+func (j *Journal[R]) catchUp(ctx context.Context, st store.Journals) error {
+	_, err := j.catchUpAndFind(ctx, st, nil)
 	unknownPartition := errors.Is(err, store.ErrInvalid)
 	if j.cfg.MayBeMissing && unknownPartition {
 		err = nil
@@ -106,9 +108,17 @@ func (j *Journal[R]) Refresh() error {
 	return j.CatchUp(j.ctx)
 }
 
+// poll is like Refresh, but may miss a record whose writer is still waiting for the store's confirmation.
+func (j *Journal[R]) poll() error {
+	if j.IsLoaded() && j.cfg.Store.Capabilities().Shared {
+		return j.catchUp(j.ctx, store.ConfirmedJournals(j.cfg.Store))
+	}
+	return j.Refresh()
+}
+
 // catchUpAndFind applies the new records, and reports whether one of them has the bytes of value.
-func (j *Journal[R]) catchUpAndFind(ctx context.Context, value []byte) (found bool, _ error) {
-	for stored, err := range j.cfg.Store.Journal(ctx, j.cfg.Partition, j.version+1) {
+func (j *Journal[R]) catchUpAndFind(ctx context.Context, st store.Journals, value []byte) (found bool, _ error) {
+	for stored, err := range st.Journal(ctx, j.cfg.Partition, j.version+1) {
 		if err != nil {
 			return found, fmt.Errorf("%s: read: %w", j.cfg.Name, err)
 		}
