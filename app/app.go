@@ -111,7 +111,9 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 		s.Workers.Start(cfg.Memory.Worker())
 	}
 	if !cfg.Edge { // an edge reads the checkpoints and the event stream that its owner writes
-		s.Workers.Start(s.Past.Worker(cfg.Reader.RunsJobs))
+		checkpoints := s.Past.Worker(cfg.Reader.RunsJobs)
+		checkpoints.YieldsTo = cfg.Reader.FrameNumber
+		s.Workers.Start(checkpoints)
 		s.Workers.Start(s.Archive.Worker())
 		s.Workers.Start(s.Archive.ClosingWorker())
 		s.Workers.Start(stream.NewFollower(cached).Worker(cfg.Reader))

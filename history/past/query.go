@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -101,6 +102,7 @@ func (p *Past) run(
 	visiting := make(chan struct{}, 1)
 	var indexSaves atomic.Int32
 	return worker.InParallel(q.readers, len(q.blocks), func(i int) error {
+		defer worker.Pause(ctx, time.Now()) // after the locks are released
 		id := q.blocks[i]
 		var result blockResult
 		err := p.withBlock(ctx, q, id, func(b *block) (err error) {

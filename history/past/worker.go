@@ -115,7 +115,9 @@ func (p *Past) prepareClips(ctx context.Context) error {
 	blocks := p.allBlocks()
 	began := time.Now()
 	for len(blocks) > 0 && time.Since(began) < prepareTimeMax {
+		clipBegan := time.Now()
 		found, err := blocks[0].writeMissingClip(ctx)
+		worker.Pause(ctx, clipBegan)
 		if err != nil {
 			return fmt.Errorf("history: prepare past boards: %w", err)
 		}

@@ -11,14 +11,12 @@ import (
 
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
-// While people paint, the counter works half of the time: after each slice of work, it pauses equally long.
-const (
-	workSlice = 5 * time.Millisecond // how long it works between two pauses
-	busyFor   = time.Second          // how long the board counts as busy after a change. No pause is longer
-)
+// workSlice is how long the counter works between two pauses.
+const workSlice = 5 * time.Millisecond
 
 // counter does the rounds. Only the Ranker's worker uses it.
 type counter struct {
@@ -37,10 +35,7 @@ type counter struct {
 
 	saveFailedAt time.Time // zero unless the last save has failed. The log has then said so
 
-	// Only pause reads these fields.
-	frame        uint64    // the feed's frame number
-	frameSeenAt  time.Time // when that number was new
-	workingSince time.Time
+	workingSince time.Time // only pause reads it
 }
 
 func newCounter(cfg Config, results *results) *counter {
@@ -249,22 +244,15 @@ func (c *counter) openTally(ctx context.Context, rule *history.Rule) (*tally, er
 }
 
 // pause leaves half of the time to placements, unless nobody places or the counter is in a hurry.
-// Waiting for the store counts as work, so the store gets the same relief.
 func (c *counter) pause(ctx context.Context) error {
-	worked := time.Since(c.workingSince)
-	if worked < workSlice {
+	if time.Since(c.workingSince) < workSlice {
 		return nil
 	}
 	if !shouldCount(c.feed) {
 		return errNotCounting
 	}
-	if frame := c.feed.FrameNumber(); frame != c.frame {
-		c.frame = frame
-		c.frameSeenAt = time.Now()
-	}
-	boardIsBusy := time.Since(c.frameSeenAt) < busyFor
-	if boardIsBusy && !c.inHurry() {
-		time.Sleep(min(worked, busyFor))
+	if !c.inHurry() {
+		worker.Pause(ctx, c.workingSince)
 	}
 	c.workingSince = time.Now()
 	return ctx.Err()

@@ -99,6 +99,8 @@ func (r *Ranker) Worker() worker.Worker {
 		Wake:   r.results.wake,
 		Round:  r.counter.update,
 		Reset:  r.counter.discard,
+
+		YieldsTo: r.feed.FrameNumber,
 	}
 }
 

@@ -2,6 +2,7 @@
 //
 // A service provides a function that does one round of its work. A Group calls that function in a loop.
 // When rounds fail, the Group logs the outage once and exports it as a metric. It also recovers from panics.
+// Long rounds call Pause, so that they do not slow placements.
 package worker
 
 import (
@@ -43,6 +44,10 @@ type Worker struct {
 	// StoresRequests says that Round stores what people have asked for. The writes of other workers are upkeep, which
 	// does not start the backup of a restored board.
 	StoresRequests bool
+	// YieldsTo returns a number that grows when the board changes. It is optional. While it grows, Pause slows Round.
+	YieldsTo func() uint64
+	// YieldsFor is how long one round may yield. The round then finishes at full speed. 0 means no limit.
+	YieldsFor time.Duration
 
 	// Delay is the wait before the first round.
 	Delay time.Duration
@@ -166,7 +171,7 @@ func (g *Group) run(ctx context.Context, r *running) {
 	Sleep(ctx, r.Delay)
 	ticks := time.Tick(r.Every) // nil for 0
 	for pause := panicPauseMin; ctx.Err() == nil; {
-		err := Catch(func() error { return r.Round(ctx) })
+		err := Catch(func() error { return r.Round(withPacer(ctx, &r.Worker)) })
 		if errors.Is(err, ErrPanic) {
 			g.recoverFrom(r, err)
 			Sleep(ctx, pause)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -47,6 +48,8 @@ type copier struct {
 // The copy then has all that was acknowledged before the call, and keeps the invariants. The order of the steps matters: ADR 0028 explains it.
 //
 // If the source does not change, each run loads the same parts. So a second run completes an interrupted one.
+//
+// Every step but takeCut yields to placements (worker.Pause). takeCut must be quick, or jobs would keep restarting it.
 func copyBoard(ctx context.Context, from store.Store, to store.Loader, progress Progress) error {
 	c := &copier{from: from, to: to, progress: progress, cut: map[store.Partition]uint64{}, copied: map[store.Partition]uint64{}}
 	for _, step := range []func(context.Context) error{c.copyDerived, c.copyUsers, c.takeCut, c.copyJournals, c.finishShards, c.copyClaims} {
@@ -65,6 +68,7 @@ func (c *copier) copyDerived(ctx context.Context) error {
 	}
 	c.beginPhase("blocks", int64(len(blocks)))
 	return forEach(ctx, blocks, func(ctx context.Context, b board.BlockID) error {
+		began := time.Now()
 		snapshot, err := c.from.Snapshot(ctx, b, math.MaxUint64)
 		if err == nil {
 			err = c.to.PutSnapshot(ctx, b, snapshot)
@@ -72,6 +76,7 @@ func (c *copier) copyDerived(ctx context.Context) error {
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
+		worker.Pause(ctx, began)
 		return c.count(c.copyToEnd(ctx, store.Checkpoints(b)))
 	})
 }
@@ -132,7 +137,7 @@ func (c *copier) copyJournal(ctx context.Context, p store.Partition, last uint64
 	if next > last {
 		return nil
 	}
-	part := partBuilder{Part: store.Part{Partition: p}}
+	part := newPartBuilder(p)
 	for entry, err := range c.from.Journal(ctx, p, next) {
 		if err == nil && p.Class == store.ClassBlock {
 			err = c.noteCommit(board.CommitRef{Block: board.BlockID(p.Index), Version: entry.Version}, entry.Value)
@@ -193,7 +198,7 @@ func (c *copier) copyClaims(ctx context.Context) error {
 
 // copyRows copies a range of a partition's rows.
 func (c *copier) copyRows(ctx context.Context, p store.Partition, keys keyRange) error {
-	part := partBuilder{Part: store.Part{Partition: p}}
+	part := newPartBuilder(p)
 	for row, err := range c.from.Rows(ctx, p, keys.after) {
 		if err == nil && row.Key > keys.last {
 			break
@@ -212,6 +217,11 @@ func (c *copier) copyRows(ctx context.Context, p store.Partition, keys keyRange)
 type partBuilder struct {
 	store.Part
 	bytes int
+	began time.Time // when the reading of this part began
+}
+
+func newPartBuilder(p store.Partition) *partBuilder {
+	return &partBuilder{Part: store.Part{Partition: p}, began: time.Now()}
 }
 
 // add adds a row, and reports whether the part is full.
@@ -220,8 +230,9 @@ func (b *partBuilder) add(row store.Row) (full bool) {
 	return len(b.Rows) == store.PartRowsMax || b.bytes >= store.PartBytesMax
 }
 
-// load loads the part unless it is empty, and begins the next one.
+// load loads the part unless it is empty, and begins the next one. In between, it yields to placements.
 func (b *partBuilder) load(ctx context.Context, to store.Loader, head store.Head) error {
+	defer func() { b.began = worker.Pause(ctx, b.began) }()
 	if len(b.Rows) == 0 && head.Version == 0 {
 		return nil
 	}

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
 
@@ -164,7 +166,7 @@ func (c *copier) finishShards(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		part := partBuilder{Part: store.Part{Partition: store.Shard(shard)}}
+		part := newPartBuilder(store.Shard(shard))
 		for _, row := range slices.Concat(s.jobs, rows) {
 			if part.add(row) {
 				if err := part.load(ctx, c.to, store.Head{}); err != nil {
@@ -189,6 +191,7 @@ func (c *copier) changedRows(ctx context.Context, s *shardCut) (rows []store.Row
 		}
 	}
 	for _, user := range slices.Sorted(maps.Keys(s.users)) {
+		began := time.Now()
 		copied, err := store.ReadUserRow(ctx, c.to, user)
 		var current store.UserRow
 		if err == nil {
@@ -197,6 +200,7 @@ func (c *copier) changedRows(ctx context.Context, s *shardCut) (rows []store.Row
 		if err != nil {
 			return nil, fmt.Errorf("user %q: %w", user, err)
 		}
+		worker.Pause(ctx, began)
 		row := s.users[user]
 		if row.Turn == 0 {
 			row = copied

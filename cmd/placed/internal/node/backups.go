@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/worker"
@@ -27,10 +28,14 @@ func (n *Node) scheduleBackups(context.Context) error {
 	}
 	n.services.Workers.Start(worker.Worker{
 		Name: "backups", Outage: "The last scheduled backup failed, and the older ones are kept",
-		Round: schedule.BackUpWhenDue,
+		Round: schedule.BackUpWhenDue, YieldsTo: n.system.Reader.FrameNumber, YieldsFor: backupYieldsFor(config.Every),
 	})
 	return nil
 }
+
+// backupYieldsFor returns how long a backup from Cassandra may yield to placements. The rest of the interval is left
+// for finishing it at full speed, and for sending it.
+func backupYieldsFor(interval time.Duration) time.Duration { return interval / 3 }
 
 // markEmbeddedBoard tells placed backup and placed export whether people play on the board in the data directory.
 // It is the last step, so that a start that fails changes nothing.

@@ -80,6 +80,7 @@ func (n *Node) startCopies(ctx context.Context) error {
 	n.services.Workers.Start(n.bucketChecker(copies))
 	n.services.Workers.Start(worker.Worker{
 		Name: "cluster-backup", Outage: "the cluster's backup fails", Every: clusterBackupPoll, Round: copies.Round,
+		YieldsTo: n.system.Reader.FrameNumber, YieldsFor: backupYieldsFor(config.Every),
 	})
 	return nil
 }
