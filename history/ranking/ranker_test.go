@@ -410,6 +410,24 @@ func TestRankerStopsAtWhatTheFeedHasSeen(t *testing.T) {
 	})
 }
 
+// A rollback of an area makes many blocks stale. A search for each journal's end would delay the corrected rankings.
+func TestRecountStopsAtWhatIsCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newContest(t)
+		c.paintMany(10)
+		r := c.start(t.Context())
+		must(r.Top(t.Context()))
+		c.Run(store.Job{Rect: board.Everywhere(), SinceMs: 1})
+		c.wait()
+		if err := c.compare(r, "troll"); err != nil {
+			t.Error(err)
+		}
+		if ends := c.ends.Load(); ends > 0 {
+			t.Errorf("read to the end of a journal %d times", ends)
+		}
+	})
+}
+
 // Rankings must not burden a board on which nobody looks at them, and the usual rollback must not make the node read everybody's work again.
 func TestRankerReadsOnlyWhatItNeeds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

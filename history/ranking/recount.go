@@ -24,11 +24,12 @@ func (t *tally) recountOne(ctx context.Context) error {
 }
 
 func (t *tally) recountBlock(ctx context.Context, id board.BlockID) error {
-	state, _, err := store.ReplayBlock(ctx, t.store, id)
+	block := t.blocks[id]
+	// Later commits are not counted yet, so they need no correction. Stopping here saves the search for the last one.
+	state, _, err := store.ReplayBlockTo(ctx, t.store, id, block.Next-1)
 	if err != nil {
 		return err
 	}
-	block := t.blocks[id]
 	walk := &recountWalk{
 		block:      block,
 		oldRule:    block.recount.oldRule.Within(id.Rect()),
