@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"log/slog"
 	"time"
 
 	"github.com/placed-board/placed/history"
@@ -20,53 +18,63 @@ const workSlice = 5 * time.Millisecond
 
 // counter does the rounds. Only the Ranker's worker uses it.
 type counter struct {
-	store   store.Store
-	feed    Feed
-	groups  Groups
-	event   *history.CurrentEvent
-	file    tallyFile
-	results *results
-	log     *slog.Logger
+	store    store.Store
+	feed     Feed
+	groups   Groups
+	event    *history.CurrentEvent
+	file     tallyFile
+	copies   *copies
+	warnings *warnings
+	results  *results
 
 	tally      *tally // nil until the first round
 	bans       store.BanFollower
 	rebuilding bool // the tally began empty, and has no result yet
 	unfinished bool // the last round has failed or panicked, so the next one needs no request
-
-	saveFailedAt time.Time // zero unless the last save has failed. The log has then said so
+	panicked   bool // the next tally must begin empty
 
 	workingSince time.Time // only pause reads it
 }
 
 func newCounter(cfg Config, results *results) *counter {
+	file := newTallyFile(cfg)
+	warnings := &warnings{log: cfg.Log, path: file.path}
 	return &counter{
-		store:   cfg.Store,
-		feed:    cfg.Feed,
-		groups:  cfg.Groups,
-		event:   history.NewCurrentEvent(cfg.Store, cfg.Feed.Settings),
-		file:    newTallyFile(cfg.CacheDir, cfg.Epoch),
-		results: results,
-		log:     cfg.Log,
+		store:    cfg.Store,
+		feed:     cfg.Feed,
+		groups:   cfg.Groups,
+		event:    history.NewCurrentEvent(cfg.Store, cfg.Feed.Settings),
+		file:     file,
+		copies:   newCopies(cfg, file, warnings),
+		warnings: warnings,
+		results:  results,
 	}
 }
 
 // update counts if that is due. It frees the counts when rankings are turned off, or another node takes over the jobs.
+// The node then keeps a copy of that node's file.
 func (c *counter) update(ctx context.Context) error {
-	sinceLastRound := time.Since(c.results.latest.Load().endedAt)
+	c.copies.inspect()
 	asked := c.results.asked.Swap(false)
-	requested := asked && sinceLastRound > rankEvery
-	mustKeepUp := sinceLastRound > keepUpEvery && (c.tally != nil || c.file.exists())
-	due := requested || mustKeepUp || c.unfinished
-
 	var err error
-	if due && shouldCount(c.feed) && c.feed.Loaded() {
+	if shouldCount(c.feed) && c.feed.Loaded() && c.roundDue(ctx, asked) {
 		err = c.countAndSave(ctx)
 	}
 	if !shouldCount(c.feed) { // this may have changed during the round
 		c.forget()
+		c.copies.follow(ctx)
 		return nil
 	}
 	return err
+}
+
+// roundDue reports whether a request needs a round, or existing counts would otherwise fall behind.
+func (c *counter) roundDue(ctx context.Context, asked bool) bool {
+	sinceLastRound := time.Since(c.results.latest.Load().endedAt)
+	if c.unfinished || asked && sinceLastRound > rankEvery {
+		return true
+	}
+	return sinceLastRound > keepUpEvery && (c.tally != nil || c.file.exists() || c.copies.existElsewhere(ctx))
 }
 
 func (c *counter) countAndSave(ctx context.Context) error {
@@ -79,40 +87,43 @@ func (c *counter) countAndSave(ctx context.Context) error {
 	return nil
 }
 
-// save writes the tally to its file if that is due. A failure only makes the next start slower.
+// save writes the tally to its file if that is due. A failure only makes the next start or failover slower.
 func (c *counter) save(ctx context.Context) {
-	if !c.file.enabled() || !c.tally.saveDue() || c.store.Health(ctx).LowSpace {
-		return
-	}
-	if time.Since(c.saveFailedAt) < saveRetryAfter {
+	possible := c.file.enabled() && !c.tally.hasStaleBlocks() && c.warnings.mayWrite()
+	if !possible || c.file.exists() && !c.tally.worthSaving() || c.store.Health(ctx).LowSpace {
 		return
 	}
 	c.results.saving.Store(true)
 	defer c.results.saving.Store(false)
-	err := c.file.save(ctx, c.tally)
-	if err == nil {
-		c.tally.unsaved = 0
-		c.saveFailedAt = time.Time{}
+	header, err := c.file.header(ctx, c.tally)
+	if err != nil { // the next round tries again, and reports a store that keeps failing
 		return
 	}
-	if ctx.Err() == nil && c.saveFailedAt.IsZero() {
-		c.log.Warn("cannot save the rankings, so the next start will take longer to show them", "error", err)
+	err = c.file.save(ctx, header, c.tally.counts)
+	if ctx.Err() != nil {
+		return
 	}
-	c.saveFailedAt = time.Now()
+	c.warnings.noteWrite(err)
+	if err == nil {
+		c.tally.unsaved = 0
+		c.copies.inspect()
+	}
 }
 
-// forget frees all counts. The next round starts from the file.
+// forget frees all counts. The next round starts from the newest file.
 func (c *counter) forget() {
 	c.tally = nil
+	c.copies.inUse.Store(false)
 	c.bans = store.BanFollower{}
 	c.results.withdraw()
 }
 
 // discard is like forget, but the next round starts from the journals.
-// The worker calls it after a panic, which the saved counts may have caused.
+// The worker calls it after a panic, which the saved counts and their copies may have caused.
 func (c *counter) discard() {
 	c.forget()
 	c.file.remove()
+	c.panicked = true
 }
 
 // rounds does one round, and more while blocks wait for a recount. It publishes their results.
@@ -219,28 +230,47 @@ func (c *counter) updateRule(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		c.panicked = false
+		c.copies.inUse.Store(true)
 		c.workingSince = time.Now() // loading has hardly used the store, so it needs no pause
 	}
 	return c.tally.setRule(ctx, rule)
 }
 
-// openTally returns the saved tally of the current event, or else an empty one.
+// openTally returns the newest tally of the current event that any node has saved, or else an empty one.
 func (c *counter) openTally(ctx context.Context, rule *history.Rule) (*tally, error) {
 	t := &tally{store: c.store, rules: c.event.Rules(), pause: c.pause, lostJobs: map[uint64]bool{}}
-	err := c.file.load(ctx, t, rule)
-	var unusable unusableFileError
-	c.rebuilding = errors.As(err, &unusable)
-	if c.rebuilding {
-		if !errors.Is(unusable.reason, fs.ErrNotExist) {
-			c.log.Info("cannot use the saved rankings; counting the event from its start", "reason", unusable.reason)
-			c.file.remove()
-		}
+	loaded, err := c.loadNewest(ctx, t, rule)
+	if err == nil && !loaded {
 		err = t.startEmpty(ctx, rule)
 	}
 	if err != nil {
 		return nil, err
 	}
+	c.rebuilding = !loaded
 	return t, nil
+}
+
+// loadNewest fills an empty tally from the newest usable file, if there is one. An error is a failure of the store.
+func (c *counter) loadNewest(ctx context.Context, t *tally, rule *history.Rule) (loaded bool, err error) {
+	if c.panicked {
+		return false, nil
+	}
+	for _, source := range c.copies.sources(ctx, rule) {
+		if source.address != "" && !c.copies.fetch(ctx, source) {
+			continue
+		}
+		if !c.file.exists() {
+			continue
+		}
+		err := c.file.load(ctx, t, rule)
+		unusable, isUnusable := errors.AsType[unusableFileError](err)
+		if !isUnusable {
+			return err == nil, err
+		}
+		c.copies.reject(unusable.reason)
+	}
+	return false, nil
 }
 
 // pause leaves half of the time to placements, unless nobody places or the counter is in a hurry.

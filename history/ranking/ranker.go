@@ -62,7 +62,11 @@ type Config struct {
 	Store  store.Store
 	Feed   Feed
 	Groups Groups
-	Epoch  uint64
+	// Peers get copies of the saved counts. It is nil if no other node can run the jobs.
+	Peers Peers
+	Epoch uint64
+	// CreatedMs is when the board was created. A restore keeps that time.
+	CreatedMs int64
 	// CacheDir is where the counts are saved. Without it, each start counts the whole event.
 	CacheDir string
 	Log      *slog.Logger
@@ -73,7 +77,7 @@ type Config struct {
 type Ranker struct {
 	feed    Feed
 	results *results
-	counter *counter // only the worker uses it
+	counter *counter // only the worker uses it, apart from its file, copies and warnings
 
 	// searching has the capacity 1. It lets one request at a time search for a player's tiles, so they use one core.
 	searching chan struct{}
@@ -103,6 +107,20 @@ func (r *Ranker) Worker() worker.Worker {
 		YieldsTo: r.feed.FrameNumber,
 	}
 }
+
+// Warnings returns what is wrong with the file in which this node saves the counts.
+func (r *Ranker) Warnings() []string { return r.counter.warnings.current() }
+
+// Offer describes this node's saved counts, for another node that may want to copy them.
+func (r *Ranker) Offer() Offer {
+	copies := r.counter.copies
+	offer := *copies.offer.Load()
+	offer.InUse = copies.inUse.Load()
+	return offer
+}
+
+// Part returns a part of the file that Offer has described.
+func (r *Ranker) Part(query PartQuery) ([]byte, error) { return r.counter.file.readPart(query) }
 
 // Top returns the top lists, with the IDs of users.
 func (r *Ranker) Top(ctx context.Context) (board.Rankings, error) {

@@ -522,7 +522,7 @@ func TestFailedSaveIsRetriedOnAnIdleBoard(t *testing.T) {
 		must(0, c.compare(r, "ann"))
 		synctest.Wait() // for the saving
 		must(0, os.Remove(dir))
-		file := newTallyFile(dir, c.epoch)
+		file := newTallyFile(Config{Store: c, CacheDir: dir})
 
 		c.wait()
 		must(0, c.compare(r, "ann"))

@@ -73,7 +73,9 @@ func (n *Node) legacyAPI(host *transport.LegacyHost) (transport.LegacyAPI, error
 
 // warnings returns what the status shows besides the warnings of the server and the workers.
 func (n *Node) warnings() []string {
-	return slices.Concat(n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings())
+	return slices.Concat(
+		n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings(), n.services.Rankings.Warnings(),
+	)
 }
 
 // startWorkers starts the background work that depends on the config.
