@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/people/groups/internal/event"
 	"github.com/placed-board/placed/people/internal/journal"
+	"github.com/placed-board/placed/store"
 )
 
 // After an event's closing, players cannot change how its groups have ranked (ADR 0033).
@@ -81,12 +82,17 @@ func (s *Service) EachRanked(ctx context.Context, closedMs int64, f func(board.G
 }
 
 // EachFollow visits the journal's events from a version on. It stops at the first one after closedMs, unless that is 0.
+// Before the closing, it leaves the events that this node has not seen yet to a later call.
 // follows has the new group of each user, or "" for none. The followers of a dissolved group get no such event.
 func (s *Service) EachFollow(
 	ctx context.Context, from uint64, closedMs int64,
 	visit func(version uint64, atMs int64, follows map[board.UserID]board.GroupID) error,
 ) error {
-	for e, err := range readEvents(ctx, s.cfg.Store, from) {
+	var journals store.Journals = s.cfg.Store
+	if closedMs == 0 { // finding the journal's end would cost Cassandra a serial read
+		journals = store.UpTo(journals, read(s, func(st *state) uint64 { return st.version }))
+	}
+	for e, err := range readEvents(ctx, journals, from) {
 		if err != nil {
 			return fmt.Errorf("groups: read who follows whom: %w", err)
 		}
