@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/worker"
 )
 
@@ -61,7 +63,8 @@ type copies struct {
 	peers    Peers // nil on a single node, which then only uses its own file
 	feed     Feed
 	file     tallyFile
-	warnings *warnings
+	warnings *filewarn.Warnings
+	log      *slog.Logger
 
 	offer atomic.Pointer[Offer] // of the node's own file; never nil
 	inUse atomic.Bool
@@ -70,8 +73,8 @@ type copies struct {
 	searchedAt time.Time   // when existElsewhere last asked the other nodes
 }
 
-func newCopies(cfg Config, file tallyFile, warnings *warnings) *copies {
-	c := &copies{peers: cfg.Peers, feed: cfg.Feed, file: file, warnings: warnings}
+func newCopies(cfg Config, file tallyFile, warnings *filewarn.Warnings) *copies {
+	c := &copies{peers: cfg.Peers, feed: cfg.Feed, file: file, warnings: warnings, log: cfg.Log}
 	c.offer.Store(&Offer{})
 	return c
 }
@@ -99,9 +102,13 @@ func (c *copies) inspect() {
 	c.offer.Store(&offer)
 }
 
-// reject deletes the node's file, and tells the operator why.
+// reject deletes the node's file, and tells the operator why. An outdated file is normal, and causes no warning.
 func (c *copies) reject(reason error) {
-	c.warnings.noteUnusable(reason)
+	if errors.Is(reason, errOutdated) {
+		c.log.Info("cannot use the saved rankings", "reason", reason)
+	} else {
+		c.warnings.NoteUnusable(c.file.path, reason)
+	}
 	c.file.remove()
 }
 
@@ -112,7 +119,7 @@ func (c *copies) follow(ctx context.Context) {
 	}
 	c.searchedAt = time.Time{} // so the node searches at once if it takes over the jobs
 	address := c.peers.JobsNode()
-	if address == "" || !c.warnings.mayWrite() {
+	if address == "" || c.warnings.WriteFailedWithin(writeRetryAfter) {
 		return
 	}
 	offer, err := c.peers.Offer(ctx, address)
@@ -183,7 +190,7 @@ func (c *copies) fetch(ctx context.Context, from source) bool {
 	if errors.Is(err, errNoPart) || ctx.Err() != nil {
 		return false
 	}
-	c.warnings.noteWrite(err)
+	c.warnings.NoteWrite(err)
 	c.inspect()
 	return err == nil
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
@@ -343,7 +344,7 @@ func TestBadCopyLeavesTheOlderFile(t *testing.T) {
 			b.wantWarning(warning)
 			a.kill()
 			b.takeOver(2 * added)
-			time.Sleep(writeWarnedFor)
+			time.Sleep(filewarn.WriteWarnedFor)
 			b.wantWarning("")
 		})
 	}
@@ -359,7 +360,7 @@ func TestJobsNodeRepairsItsFile(t *testing.T) {
 		if a.ranker.Offer().Bytes <= 100 {
 			t.Errorf("the node offers %+v", a.ranker.Offer())
 		}
-		time.Sleep(unusableWarnedFor)
+		time.Sleep(filewarn.UnusableWarnedFor)
 		a.wantWarning("")
 	})
 }
@@ -380,7 +381,7 @@ func TestNodeWithoutAUsableFolderCountsAndWarns(t *testing.T) {
 		}
 		a.wantWarning("")
 		must(0, os.Remove(dir))
-		time.Sleep(writeWarnedFor)
+		time.Sleep(filewarn.WriteWarnedFor)
 		d.wantWarning("")
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/ranking/score"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
@@ -24,7 +25,7 @@ type counter struct {
 	event    *history.CurrentEvent
 	file     tallyFile
 	copies   *copies
-	warnings *warnings
+	warnings *filewarn.Warnings
 	results  *results
 
 	tally      *tally // nil until the first round
@@ -38,7 +39,7 @@ type counter struct {
 
 func newCounter(cfg Config, results *results) *counter {
 	file := newTallyFile(cfg)
-	warnings := &warnings{log: cfg.Log, path: file.path}
+	warnings := filewarn.New(cfg.Log, "cannot save the rankings, so a restart or a failover will delay them")
 	return &counter{
 		store:    cfg.Store,
 		feed:     cfg.Feed,
@@ -89,8 +90,9 @@ func (c *counter) countAndSave(ctx context.Context) error {
 
 // save writes the tally to its file if that is due. A failure only makes the next start or failover slower.
 func (c *counter) save(ctx context.Context) {
-	possible := c.file.enabled() && !c.tally.hasStaleBlocks() && c.warnings.mayWrite()
-	if !possible || c.file.exists() && !c.tally.worthSaving() || c.store.Health(ctx).LowSpace {
+	possible := c.file.enabled() && !c.tally.hasStaleBlocks() && !c.warnings.WriteFailedWithin(writeRetryAfter)
+	due := c.tally.worthSaving() || !c.file.exists()
+	if !possible || !due || c.store.Health(ctx).LowSpace {
 		return
 	}
 	c.results.saving.Store(true)
@@ -103,7 +105,7 @@ func (c *counter) save(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
 	}
-	c.warnings.noteWrite(err)
+	c.warnings.NoteWrite(err)
 	if err == nil {
 		c.tally.unsaved = 0
 		c.copies.inspect()

@@ -109,7 +109,7 @@ func (r *Ranker) Worker() worker.Worker {
 }
 
 // Warnings returns what is wrong with the file in which this node saves the counts.
-func (r *Ranker) Warnings() []string { return r.counter.warnings.current() }
+func (r *Ranker) Warnings() []string { return r.counter.warnings.Current() }
 
 // Offer describes this node's saved counts, for another node that may want to copy them.
 func (r *Ranker) Offer() Offer {

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
@@ -28,6 +29,8 @@ const (
 	saveShare = 32
 	// A tally is also saved after unsavedMax placements, because a start or a failover has to read those again.
 	unsavedMax = 500_000
+	// writeRetryAfter is how long a node does not write its file after a failure, so that a broken disk costs little.
+	writeRetryAfter = time.Minute
 	// syncBytes is how much is written between two syncs. One large sync would delay those of the store.
 	syncBytes = 4 << 20
 	// originReaders is how many blocks' origins are read at once. Each is a round trip to the store.

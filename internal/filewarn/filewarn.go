@@ -1,0 +1,82 @@
+// Package filewarn tells the operator about derived files that a node cannot write or use, in the log and the status.
+package filewarn
+
+import (
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/placed-board/placed/internal/fileerr"
+)
+
+const (
+	// WriteWarnedFor is how long the status mentions a failed write, unless a later one succeeds.
+	// So the warning also ends if the file is no longer needed.
+	WriteWarnedFor = 3 * time.Minute
+	// UnusableWarnedFor is how long the status mentions a file that the node had to replace.
+	UnusableWarnedFor = time.Hour
+)
+
+// Warnings holds the newest failures of one kind of file. It is safe for concurrent use.
+type Warnings struct {
+	log    *slog.Logger
+	outage string
+
+	mu       sync.Mutex // guards the fields below
+	write    warning    // zero unless the last write has failed
+	unusable warning
+}
+
+type warning struct {
+	text string
+	at   time.Time
+}
+
+// New returns empty Warnings. outage tells operators what it means that writes fail.
+func New(log *slog.Logger, outage string) *Warnings { return &Warnings{log: log, outage: outage} }
+
+// NoteWrite records the outcome of a write. It logs only the first of several failures in a row.
+func (w *Warnings) NoteWrite(err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if err == nil {
+		w.write = warning{}
+		return
+	}
+	err = fileerr.Explain(err)
+	if time.Since(w.write.at) >= WriteWarnedFor {
+		w.log.Warn(w.outage, "error", err)
+	}
+	w.write = warning{text: fmt.Sprintf("%s: %v", w.outage, err), at: time.Now()}
+}
+
+// WriteFailedWithin reports whether the last write has failed, less than d ago.
+func (w *Warnings) WriteFailedWithin(d time.Duration) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return time.Since(w.write.at) < d
+}
+
+// NoteUnusable records why the node replaces the file at a path.
+func (w *Warnings) NoteUnusable(path string, reason error) {
+	text := fmt.Sprintf("the node could not use %s: %v. It makes the file again, and no data is lost. "+
+		"If this recurs, check the disk and --data-dir", path, fileerr.Explain(reason))
+	w.log.Warn(text)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.unusable = warning{text: text, at: time.Now()}
+}
+
+// Current returns the warnings for the status.
+func (w *Warnings) Current() (texts []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if time.Since(w.write.at) < WriteWarnedFor {
+		texts = append(texts, w.write.text)
+	}
+	if time.Since(w.unusable.at) < UnusableWarnedFor {
+		texts = append(texts, w.unusable.text)
+	}
+	return texts
+}
