@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -101,12 +102,22 @@ func (l *Library) start(j job) *build {
 	l.last[j.step] = b
 	go func() {
 		err := worker.Catch(func() error { return l.save(j) })
+		if err == nil || isDiskFailure(err) {
+			l.warnings.NoteWrite(err)
+		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		b.err, b.endedAt = err, time.Now()
 		close(b.done)
 	}()
 	return b
+}
+
+// isDiskFailure reports whether the disk has caused the error of a build.
+// A missing file does not count, because a newer edition may have replaced it.
+func isDiskFailure(err error) bool {
+	_, ofFile := errors.AsType[*fs.PathError](err)
+	return ofFile && !errors.Is(err, fs.ErrNotExist)
 }
 
 // save writes a job's file, and deletes those that it replaces. Several nodes may share the directory.

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"sync"
+
+	"github.com/placed-board/placed/internal/filewarn"
 )
 
 // errDamaged means that a ZIP file is cut short, or does not match its checksums.
@@ -16,7 +17,7 @@ var errDamaged = errors.New("the file is damaged")
 // fileChecker finds damaged ZIP files. It reads a file at its first use, and again if its size or time has changed.
 // It is safe for concurrent use.
 type fileChecker struct {
-	log *slog.Logger
+	warnings *filewarn.Warnings
 
 	mu     sync.Mutex // guards byRole
 	byRole map[fileRole]*checkedFile
@@ -46,9 +47,9 @@ func (c *fileChecker) open(j job) (*os.File, error) {
 	if err := checked.check(file); err != nil {
 		file.Close()
 		_ = os.Remove(j.path) // otherwise the next build replaces it
-		c.log.Warn("a file of an atlas is damaged, so the node builds it again. If this recurs, check the disk",
-			"file", j.path, "err", err)
-		return nil, fmt.Errorf("%w: %w", errDamaged, err)
+		err = fmt.Errorf("%w: %w", errDamaged, err)
+		c.warnings.NoteUnusable(j.path, err)
+		return nil, err
 	}
 	return file, nil
 }

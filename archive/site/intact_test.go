@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 )
 
@@ -28,7 +29,8 @@ func TestDamagedFilesAreBuiltAgain(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			p := startParty(t)
 			var log strings.Builder
-			p.files.log = slog.New(slog.NewTextHandler(&log, nil))
+			p.warnings = filewarn.New(slog.New(slog.NewTextHandler(&log, nil)), "")
+			p.files.warnings = p.warnings
 			p.paint(board.KindUser)
 			p.setClosed(true)
 			readPage := func() []byte {
@@ -54,6 +56,9 @@ func TestDamagedFilesAreBuiltAgain(t *testing.T) {
 			}
 			if got := strings.Count(log.String(), "is damaged"); got != c.warnings {
 				t.Errorf("%s: %d warnings, want %d", name, got, c.warnings)
+			}
+			if got := p.Warnings(); len(got) != min(c.warnings, 1) {
+				t.Errorf("%s: the status has the warnings %q", name, got)
 			}
 		})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/store"
 )
@@ -40,14 +41,15 @@ type Config struct {
 // event while that is closed. It builds a file again whenever its content has to change.
 // A file's name has its history.Origin. The Library is safe for concurrent use.
 type Library struct {
-	cfg     Config
-	ctx     context.Context // ends at Close
-	cancel  context.CancelFunc
-	rules   *history.RuleCache
-	current *history.CurrentEvent
-	bans    *banList
-	files   *fileChecker
-	records sync.Map // the records that the node has read, by history.Event.EndJob
+	cfg      Config
+	ctx      context.Context // ends at Close
+	cancel   context.CancelFunc
+	rules    *history.RuleCache
+	current  *history.CurrentEvent
+	bans     *banList
+	files    *fileChecker
+	warnings *filewarn.Warnings
+	records  sync.Map // the records that the node has read, by history.Event.EndJob
 
 	lastClosed atomic.Pointer[checkedEdition]
 
@@ -68,13 +70,15 @@ func NewLibrary(cfg Config) *Library {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	log := cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	warnings := filewarn.New(log, "cannot write the files of an atlas, so this node does not serve it")
 	return &Library{
 		cfg: cfg, ctx: ctx, cancel: cancel,
-		rules:   cmp.Or(cfg.Rules, history.NewRuleCache(cfg.Store)),
-		current: history.NewCurrentEvent(cfg.Store, cfg.Settings),
-		bans:    newBanList(ctx, cfg.Store),
-		files:   &fileChecker{log: log, byRole: map[fileRole]*checkedFile{}},
-		indexes: map[int]*index{},
+		rules:    cmp.Or(cfg.Rules, history.NewRuleCache(cfg.Store)),
+		current:  history.NewCurrentEvent(cfg.Store, cfg.Settings),
+		bans:     newBanList(ctx, cfg.Store),
+		files:    &fileChecker{warnings: warnings, byRole: map[fileRole]*checkedFile{}},
+		warnings: warnings,
+		indexes:  map[int]*index{},
 	}
 }
 
@@ -91,6 +95,9 @@ func (l *Library) Close() {
 	}
 	l.bans.wait()
 }
+
+// Warnings returns what is wrong with the files of this node's atlases.
+func (l *Library) Warnings() []string { return l.warnings.Current() }
 
 // FinishedEvents returns the events before the current one, oldest first. It includes hidden ones.
 func (l *Library) FinishedEvents(ctx context.Context) ([]board.FinishedEvent, error) {

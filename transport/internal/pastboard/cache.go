@@ -123,6 +123,7 @@ type Cache struct {
 	mu         sync.Mutex // guards the fields below
 	entries    map[Key]entry
 	writeError error // of the last write
+	readError  error // says which file was damaged, until the worker reports it
 }
 
 // New returns a cache with the files that are in the folder already.

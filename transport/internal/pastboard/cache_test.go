@@ -207,6 +207,9 @@ func TestDamagedFilesAreReplaced(t *testing.T) {
 				n.get(key)
 				n.get(key)
 				n.wantDrawn("with a damaged file", paintedBlocks)
+				if first, second := n.sweep(), n.sweep(); !errors.Is(first, errDamaged) || second != nil {
+					t.Errorf("the worker got %v and then %v, want it to report the damage once", first, second)
+				}
 			}
 		}
 	})

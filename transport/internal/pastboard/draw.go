@@ -120,7 +120,13 @@ func (c *Cache) load(r *request) *drawing {
 	if !ok {
 		return &drawing{}
 	}
-	d, err := readFile(c.path(r.Key, e.Info))
+	path := c.path(r.Key, e.Info)
+	d, err := readFile(path)
+	if errors.Is(err, errDamaged) {
+		c.mu.Lock()
+		c.readError = fmt.Errorf("read %s: %w", path, err)
+		c.mu.Unlock()
+	}
 	if err != nil || d.settingsHash != r.settingsHash() {
 		return &drawing{}
 	}

@@ -30,7 +30,7 @@ const (
 
 // Worker returns the work of updating or deleting the boards that jobs have changed.
 // While busy reports true, it deletes outdated boards instead of drawing them.
-// It also fails after a file could not be written, so that the operator gets a warning.
+// It also fails after a file was damaged or could not be written, so that the operator gets a warning.
 func (c *Cache) Worker(busy func() bool) worker.Worker {
 	return worker.Worker{
 		Name:   "past-boards",
@@ -46,8 +46,8 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	c.deleteUnwanted(ctx)
 	c.mu.Lock()
 	entries := maps.Clone(c.entries)
-	writeError := c.writeError
-	c.writeError = nil
+	fileError := errors.Join(c.writeError, c.readError)
+	c.writeError, c.readError = nil, nil
 	c.mu.Unlock()
 	var waited time.Duration
 	for key := range entries {
@@ -55,10 +55,10 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 			waited += giveWayStep
 		}
 		if err := c.refresh(ctx, key, busy()); err != nil {
-			return errors.Join(writeError, err)
+			return errors.Join(fileError, err)
 		}
 	}
-	return writeError
+	return fileError
 }
 
 // deleteUnwanted deletes the files without an entry. It deletes the others too while disk space is short.

@@ -74,7 +74,8 @@ func (n *Node) legacyAPI(host *transport.LegacyHost) (transport.LegacyAPI, error
 // warnings returns what the status shows besides the warnings of the server and the workers.
 func (n *Node) warnings() []string {
 	return slices.Concat(
-		n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings(), n.services.Rankings.Warnings(),
+		n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings(),
+		n.services.Rankings.Warnings(), n.services.Archive.Warnings(),
 	)
 }
 
