@@ -50,7 +50,7 @@ type testNode struct {
 	stop         func()
 }
 
-// newTestCluster starts the nodes a, b and c. Node a runs the jobs and has counted, and the others have copied its file.
+// newTestCluster starts the nodes a, b and c. Node a has counted, and the others have copied its file.
 func newTestCluster(t *testing.T) (cluster *testCluster, a, b, c *testNode) {
 	cluster = &testCluster{contest: newContest(t), createdMs: 1, nodes: map[string]*testNode{}, jobsNode: "a"}
 	cluster.epoch = 1

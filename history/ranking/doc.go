@@ -4,7 +4,7 @@
 // The package uses these terms:
 //   - The feed is the node's copy of the board. It tells the ranker which blocks have changed.
 //   - The tally is the counts of the current event, and how far each journal is counted. It is saved in a file.
-//   - The peers are the other nodes of a cluster. Each keeps a copy of that file, and continues from it after a failover.
+//   - The peers are the other nodes of a cluster. Each keeps a copy of that file for a failover (copies.go).
 //   - The rule (history.Rule) decides from the jobs, such as rollbacks and clears, which placements are public.
 //   - A round brings the tally up to date, and publishes a result for the requests.
 //   - A tile's owner is the player who gave it its public colour.

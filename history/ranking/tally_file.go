@@ -275,7 +275,7 @@ func (f tallyFile) readPart(query PartQuery) ([]byte, error) {
 	return part[:n], err
 }
 
-// readHeader checks that a file is intact, and belongs to this board and release. The decoder continues with the counts.
+// readHeader checks that a file is intact, and belongs to this board and release. The decoder then reads the counts.
 func (f tallyFile) readHeader(file *os.File) (*fileHeader, *gob.Decoder, error) {
 	content, err := checkedContent(file)
 	if err != nil {
