@@ -32,6 +32,7 @@ import (
 type Operator interface {
 	moderation.Operator
 	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
+	RefreshSettings(ctx context.Context) error
 }
 
 // Config is what the services need. The store and the actors must run until Close has returned.
@@ -77,6 +78,8 @@ type Services struct {
 
 	// Workers runs their background work. Close also stops the workers that callers add.
 	Workers *worker.Group
+
+	refreshers []*refresher // see CatchUp
 }
 
 // Open starts all services. ctx bounds only the start.
@@ -125,6 +128,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Workers.Start(s.Traffic.worker())
 	s.Moderation = s.newModeration(&cfg)
 	s.Workers.Start(s.Moderation.Worker())
+	s.refreshers = s.newRefreshers(&cfg)
 	return s, nil
 }
 

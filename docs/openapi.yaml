@@ -14,6 +14,8 @@ info:
     Pages of `--allowed-origins` get CORS headers and preflights, as bots.md describes.
     In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
     "Counts as ten requests" refers to the rate limit per address.
+    Each node counts the rate limits by itself, except the limit of reports.
+    The routes of the desk and of operators see every change that any node has confirmed (cluster-reference.md).
 
     transport/openapi_test.go checks that this document and the server agree.
 servers:
@@ -968,7 +970,9 @@ paths:
       operationId: postReport
       summary: Report a tile to the moderators
       security: [{cookie: []}, {token: []}]
-      description: 429 rate above 5 reports an hour. 409 refused if no player painted the tile, or if the queue is full.
+      description: >-
+        429 rate above 5 reports an hour, on all nodes together. A repeated report gets 202, but is not stored or counted.
+        409 refused if no player painted the tile, or if the queue is full.
       requestBody:
         required: true
         content:
@@ -3540,7 +3544,7 @@ components:
     BlockedWords:
       description: The words, one on each line.
       content:
-        application/json: {schema: {$ref: "#/components/schemas/ListText"}}
+        application/json: {schema: {$ref: "#/components/schemas/BlockedWords"}}
     BlockedNames:
       description: At most 200 names. Groups and templates come first.
       content:
@@ -3967,6 +3971,17 @@ components:
       properties:
         names: {type: array, items: {$ref: "#/components/schemas/BlockedName"}}
         more: {type: boolean, description: Further names have a blocked word.}
+    BlockedWords:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          description: >-
+            The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have
+            this ID, and send their version as `base`. Nodes of 0.6.0 and older leave it out.
+        text: {type: string}
     BlockedName:
       type: object
       required: [kind, name, word]

@@ -34,9 +34,9 @@ func NewRuleCache(st Reader) *RuleCache {
 	return &RuleCache{store: st, lock: make(chan struct{}, 1)}
 }
 
-// Current returns a rule that includes every job that is older than RuleMaxAge.
+// Current returns a rule that includes every job that is older than RuleMaxAge. WithLatestJobs asks for more.
 func (c *RuleCache) Current(ctx context.Context) (*Rule, error) {
-	return c.ruleCheckedAfter(ctx, time.Now().Add(-RuleMaxAge))
+	return c.ruleCheckedAfter(ctx, oldestCheckAllowed(ctx))
 }
 
 // Latest returns a rule that includes every job.

@@ -137,7 +137,8 @@ func (s *Service) removalOf(ctx context.Context, r RemovalRequest) (action board
 	if r.Scope.Network != "" {
 		action.Scope.ClosedUntilMs = action.AtMs + networkClosedFor.Milliseconds()
 	}
-	if err := s.cfg.People.Refresh(ctx); err != nil { // another node may have given somebody a role
+	// A removal must fail rather than ban somebody who has just got a role on another node.
+	if err := s.cfg.People.Refresh(ctx); err != nil {
 		return action, nil, err
 	}
 	for _, user := range Distinct(r.Users) {
@@ -176,9 +177,6 @@ func (s *Service) Removal(ctx context.Context, id string) (board.Removal, error)
 
 // findRemoval returns a removal, and all jobs of the board.
 func (s *Service) findRemoval(ctx context.Context, id string) (board.Removal, []board.Job, error) {
-	if err := s.cfg.People.Refresh(ctx); err != nil {
-		return board.Removal{}, nil, err
-	}
 	bulk, err := s.readBulk(ctx)
 	if err != nil {
 		return board.Removal{}, nil, err

@@ -114,6 +114,7 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		authRecheck: cfg.AuthRecheck,
 	}
 	s.admission = &admission{clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory}
+	s.catchUp = newCatchUp(deps.CatchUp, s.auth.Identifier)
 	s.adminToken = newAdminToken(cfg, s.clients, s.metrics, s.log)
 	return nil
 }

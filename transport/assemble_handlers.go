@@ -198,6 +198,7 @@ func (s *Server) assembleAdmin() {
 		Clients:        s.clients,
 		Problems:       s.problems,
 		Log:            s.log,
+		CatchUp:        s.catchUp.atDesk,
 		Status:         s.status,
 		Drain:          deps.Drain,
 		PublicURL:      s.urls.Public,

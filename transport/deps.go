@@ -102,6 +102,8 @@ type Deps struct {
 
 	Rankings rankings.Source
 	Exporter operate.Exporter
+	// CatchUp reads what other nodes have changed, and returns the context to continue with (app.Services.CatchUp).
+	CatchUp func(context.Context) context.Context
 	// Certificates replaces Config.CertFile and Config.KeyFile.
 	Certificates Certificates
 	// Listen opens the listener for an address of the Config. Without it, the server listens on TCP.

@@ -48,7 +48,7 @@ func (s *Server) publicRoutes() []route.Route {
 
 		// Signing in.
 		{Method: "GET", Path: "/api/v1/sign-in", Role: route.Stranger, Handle: s.signin.GetSignIn},
-		{Method: "GET", Path: mePath, Role: route.Stranger, Handle: s.signin.GetMe},
+		{Method: "GET", Path: mePath, Role: route.Stranger, CatchUp: route.AlsoPublic, Handle: s.signin.GetMe},
 		{
 			Method: "POST", Path: "/api/login/{name}", Role: route.Stranger,
 			Handle: s.auth.Only(auth.Open, s.signin.PostLogin),
@@ -75,7 +75,10 @@ func (s *Server) publicRoutes() []route.Route {
 
 		// The page. Its other files are not routes: see Server.dispatch.
 		{Method: "GET", Path: "/{$}", Role: route.Stranger, Handle: s.page.GetIndex},
-		{Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone, Handle: s.page.GetAttachment},
+		{
+			Method: "GET", Path: "/api/v1/attachments/{kind}/{id}", Role: route.Anyone,
+			CatchUp: route.AlsoPublic, Handle: s.page.GetAttachment,
+		},
 		{Method: "GET", Path: "/api/v1/manifest.webmanifest", Role: route.Anyone, Handle: s.page.GetManifest},
 
 		// The pictures of link previews.
@@ -87,7 +90,7 @@ func (s *Server) publicRoutes() []route.Route {
 		},
 
 		// What the node says about itself.
-		{Method: "GET", Path: configPath, Role: route.Anyone, Handle: s.about.GetConfig},
+		{Method: "GET", Path: configPath, Role: route.Anyone, CatchUp: route.AlsoPublic, Handle: s.about.GetConfig},
 		{Method: "GET", Path: "/api/v1/openapi.yaml", Role: route.Anyone, Handle: s.about.GetOpenAPI},
 	}
 }
@@ -128,6 +131,12 @@ func (s *Server) operatorRoutes() []route.Route {
 	return []route.Route{
 		{Method: "POST", Path: "/admin/v1/refresh", Role: route.Operator, Handle: s.legacy.postRefresh},
 		{Method: "GET", Path: "/admin/v1/openapi.yaml", Role: route.Operator, Handle: s.about.GetOpenAPIForOperators},
+	}
+}
+
+// debugRoutes returns the routes that show the inside of this process.
+func debugRoutes() []route.Route {
+	routes := []route.Route{
 		{Method: "GET", Path: "/debug/pprof/", Role: route.Operator, Handle: route.Plain(pprof.Index)},
 		{Method: "GET", Path: "/debug/pprof/cmdline", Role: route.Operator, Handle: route.Plain(pprof.Cmdline)},
 		{Method: "GET", Path: "/debug/pprof/profile", Role: route.Operator, Handle: route.Plain(pprof.Profile)},
@@ -136,6 +145,10 @@ func (s *Server) operatorRoutes() []route.Route {
 		{Method: "GET", Path: "/debug/pprof/trace", Role: route.Operator, Handle: route.Plain(pprof.Trace)},
 		{Method: "POST", Path: "/debug/free-memory", Role: route.Operator, Handle: freeMemory},
 	}
+	for i := range routes {
+		routes[i].CatchUp = route.Never
+	}
+	return routes
 }
 
 // healthRoutes returns the routes for load balancers, which both listeners serve.
@@ -155,7 +168,7 @@ func (s *Server) metricsRoute(role route.Role) route.Route {
 // newPublicMux returns all routes of the public listener.
 func (s *Server) newPublicMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	players := route.Mount{Identify: s.access.identify, Refuse: s.refuseCaller}
+	players := route.Mount{Identify: s.access.identify, Refuse: s.refuseCaller, CatchUp: s.catchUp.onPublicRoute}
 	mux.Add(players, s.publicRoutes()...)
 	mux.Add(players, s.healthRoutes()...)
 	mux.Add(players, s.live.Routes()...)           // the live feed
@@ -176,11 +189,14 @@ func (s *Server) newPublicMux() *route.Mux {
 // newAdminMux returns all routes of the admin listener. Server.serveOperator checks a token before it calls them.
 func (s *Server) newAdminMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	api := route.Mount{Prefix: "/admin/v1", Identify: s.adminToken.identify}
+	root := route.Mount{Identify: s.adminToken.identify, CatchUp: s.catchUp.forOperator}
+	api := root
+	api.Prefix = "/admin/v1"
 	mux.Add(api, s.adminAPI.Routes()...)
 	mux.Add(api, s.staffRoutes()...)
-	mux.Add(route.Mount{Identify: s.adminToken.identify}, s.operatorRoutes()...)
-	mux.Add(route.Mount{Identify: s.adminToken.identify}, s.mapPage.Routes()...)
+	mux.Add(root, s.operatorRoutes()...)
+	mux.Add(root, debugRoutes()...)
+	mux.Add(root, s.mapPage.Routes()...)
 	mux.Add(route.Mount{}, s.healthRoutes()...)
 	mux.Add(route.Mount{}, s.metricsRoute(route.Stranger)) // no role, because the metrics token is enough
 	return mux

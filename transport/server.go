@@ -60,6 +60,7 @@ type Server struct {
 	blocklist   *blocklist.Filter
 	access      *access
 	adminToken  *adminToken
+	catchUp     *catchUp
 	publicMux   *route.Mux
 	adminMux    *route.Mux
 	problems    *problem.Writer

@@ -64,16 +64,12 @@ func TestDeskRefusesOldLinks(t *testing.T) {
 	}
 }
 
-// TestRoleIsGoneWithinASecond in package people checks the delay on a fake clock.
 func TestDeskRoleIsRemovedOnAllNodes(t *testing.T) {
 	nodes := startDeskNodes(t, 2)
 	hal, ada := nodes[0].staff("Hal", board.RoleHost), nodes[0].staff("Ada", board.RoleModerator)
 	ada.at(nodes[1]).overview()
 	hal.desk("POST", "/moderators", `{"name":"Ada","role":""}`).want(200)
-	removed := time.Now()
 	ada.desk("GET", "/", "").want(403)
-	eventually(t, "the other node to refuse", func() bool { return ada.at(nodes[1]).desk("GET", "/settings", "").status == 403 })
-	t.Logf("the other node refused after %v", time.Since(removed))
 	wantAllRefused(ada.at(nodes[1]), 403, "Hal removed your role")
 }
 

@@ -63,6 +63,8 @@ type Deps struct {
 	Problems    *problem.Writer // counts the failures of streamed answers
 	Log         *slog.Logger
 
+	// CatchUp is the desk's route.Mount.CatchUp.
+	CatchUp func(*http.Request) context.Context
 	// Status is Operations.Status with the server's sessions and warnings.
 	Status func(context.Context) board.Status
 	// AddDelays fills in the waiting times of regions. It is optional.
@@ -95,14 +97,14 @@ type API struct {
 	deskOnlyRoutes []route.Route
 	playerRoutes   []route.Route
 
-	deskGuard   *deskGuard
-	deskTimeout time.Duration
+	desk route.Mount
 }
 
 // New returns the API of a node.
 func New(deps Deps) *API {
 	users := &staff.UserFinder{Registry: deps.Registry, Users: deps.Operations}
 	pictures := &staff.PictureGate{Memory: deps.Memory, Log: deps.Log}
+	guard := &deskGuard{identifier: deps.Auth.Identifier, registry: deps.Registry}
 	return &API{
 		operatorRoutes: slices.Concat(
 			setupRoutes(&deps, pictures),
@@ -112,8 +114,9 @@ func New(deps Deps) *API {
 		),
 		deskOnlyRoutes: deskOnlyRoutes(&deps),
 		playerRoutes:   playerRoutes(&deps),
-		deskGuard:      &deskGuard{identifier: deps.Auth.Identifier, registry: deps.Registry},
-		deskTimeout:    deps.DeskTimeout,
+		desk: route.Mount{
+			Prefix: DeskPath, Identify: guard.identify, CatchUp: deps.CatchUp, Timeout: deps.DeskTimeout,
+		},
 	}
 }
 

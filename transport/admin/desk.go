@@ -23,7 +23,7 @@ const DeskPath = "/api/v1/desk"
 func (a *API) AddDesk(mux *route.Mux, otherRoutes ...route.Route) {
 	routes := slices.Concat(a.operatorRoutes, otherRoutes, a.deskOnlyRoutes)
 	routes = slices.DeleteFunc(routes, func(r route.Route) bool { return r.Role == route.Operator })
-	mux.Add(route.Mount{Prefix: DeskPath, Identify: a.deskGuard.identify, Timeout: a.deskTimeout}, routes...)
+	mux.Add(a.desk, routes...)
 }
 
 // deskGuard decides who may use the desk.

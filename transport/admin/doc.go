@@ -11,6 +11,7 @@
 //
 // Each subject there has one file, with a type that holds what its handlers need, its routes, and the handlers.
 // A handler reads the request, makes one call, and replaces the user IDs in the answer by names.
+// It need not refresh anything: the node has read the changes of other nodes before (route.Mount.CatchUp).
 // Package internal/staff has the helpers that they share. Package mappage serves the operators' page.
 //
 // Begin with roster/room.go, which is short. Then read routes.go and desk.go.

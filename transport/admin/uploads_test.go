@@ -156,7 +156,7 @@ func postAsOperator(api *API, path, body string) *httptest.ResponseRecorder {
 	identify := func(http.ResponseWriter, *http.Request, route.Role) (route.Caller, error) {
 		return route.Caller{Role: route.Operator}, nil
 	}
-	mux.Add(route.Mount{Identify: identify}, api.Routes()...)
+	mux.Add(route.Mount{Identify: identify, CatchUp: (*http.Request).Context}, api.Routes()...)
 	request, answer := httptest.NewRequest("POST", path, strings.NewReader(body)), httptest.NewRecorder()
 	request.Header.Set("Content-Type", "application/json")
 	mux.ServeHTTP(answer, request)

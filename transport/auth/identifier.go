@@ -79,6 +79,20 @@ func (i *Identifier) Identify(r *http.Request) (Identity, error) {
 	return Identity{}, nil
 }
 
+// SeemsStaff reports whether a request has a token of this board whose user has a role. It reads only memory.
+// It must not authorise a request, because the sign-in may have ended.
+func (i *Identifier) SeemsStaff(r *http.Request) bool {
+	token, ok := CutBearer(r.Header.Get("Authorization"))
+	if !ok {
+		token, ok = i.sessionToken(r)
+	}
+	if !ok {
+		return false
+	}
+	who, err := i.signer.open(token, time.Now())
+	return err == nil && i.registry.Roles.Of(who.User) != board.RoleNone
+}
+
 // sessionToken returns the token in this board's session cookie. It may be invalid.
 func (i *Identifier) sessionToken(r *http.Request) (token string, ok bool) {
 	if cookie, err := r.Cookie(i.signer.CookieName()); err == nil {

@@ -43,7 +43,14 @@ func (f *Filter) Check(ctx context.Context, name string) error {
 
 // List returns the words of the current settings. It reads the store only after they have changed.
 func (f *Filter) List(ctx context.Context) (*names.Blocklist, error) {
-	id := f.settings().BlockedWordsID
+	return f.ListWithID(ctx, f.ID())
+}
+
+// ID returns the attachment ID of the current words, or "" if there are none.
+func (f *Filter) ID() string { return f.settings().BlockedWordsID }
+
+// ListWithID returns the words of one attachment.
+func (f *Filter) ListWithID(ctx context.Context, id string) (*names.Blocklist, error) {
 	if id == "" {
 		return &names.Blocklist{}, nil
 	}

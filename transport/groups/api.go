@@ -89,8 +89,11 @@ func (a *API) Routes() []route.Route {
 	const group = "/api/v1/groups/{group}"
 	const template = group + "/templates/{template}"
 	routes := []route.Route{
-		{Method: "GET", Path: group, Role: route.Anyone, Handle: a.getGroup},
-		{Method: "GET", Path: group + "/pictures/{picture}", Role: route.Anyone, Handle: a.getPicture},
+		{Method: "GET", Path: group, Role: route.Anyone, CatchUp: route.AlsoPublic, Handle: a.getGroup},
+		{
+			Method: "GET", Path: group + "/pictures/{picture}", Role: route.Anyone,
+			CatchUp: route.AlsoPublic, Handle: a.getPicture,
+		},
 		{Method: "GET", Path: group + "/activity", Role: route.Anyone, Handle: a.getActivity},
 
 		{Method: "GET", Path: "/api/v1/me/group", Role: route.SignedIn, Handle: withIdentity(a.getMine)},

@@ -18,7 +18,25 @@ type Route struct {
 	Role         Role   // the lowest role that may call it. It must be set
 	// Timeout replaces Mount.Timeout, for a route that may take longer. It has no effect on a mount without a timeout.
 	Timeout time.Duration
+	CatchUp CatchUp // most routes leave it out
 	Handle  Handler
+}
+
+// CatchUp says whether a node reads the changes of other nodes before it serves a route to the staff.
+type CatchUp uint8
+
+const (
+	// IfStaffRoute is the rule: the node catches up if the route needs the role Moderator or more.
+	IfStaffRoute CatchUp = iota
+	// AlsoPublic is for a public route that the staff reads right after a change.
+	AlsoPublic
+	// Never is for a route that describes the node itself, and must not wait for the store.
+	Never
+)
+
+// CatchesUp reports whether the Mux calls Mount.CatchUp for the route.
+func (r Route) CatchesUp() bool {
+	return r.CatchUp == AlsoPublic || r.CatchUp == IfStaffRoute && r.Role >= Moderator
 }
 
 // Pattern returns the route's pattern for http.ServeMux.
@@ -42,6 +60,9 @@ type Mount struct {
 	// Identify returns the caller of a route that is not for Stranger.
 	// It may refuse with an error that says more than "forbidden".
 	Identify func(w http.ResponseWriter, r *http.Request, needed Role) (Caller, error)
+	// CatchUp reads the changes of other nodes if the staff has sent a request, and returns the request's new context.
+	// It runs before Identify, because a role may have changed too.
+	CatchUp func(r *http.Request) context.Context
 	// Refuse answers a request with an error of Identify. If it is nil, the Mux sends the problem.
 	Refuse  func(w http.ResponseWriter, r *http.Request, err error)
 	Timeout time.Duration // ends the context of a request; 0: never
@@ -60,11 +81,15 @@ func NewMux(problems *problem.Writer) *Mux {
 }
 
 // Add serves routes at a mount. It panics if a route has no role, or needs one that nobody can have at that mount.
+// It also panics if a route must catch up, and the mount cannot.
 func (m *Mux) Add(at Mount, routes ...Route) {
 	for _, route := range routes {
 		route.Path = at.Prefix + route.Path
 		if route.Role < Stranger || route.Role > Stranger && at.Identify == nil {
 			panic(fmt.Sprintf("route: nobody can call %s: give it a role that its mount can identify", route.Pattern()))
+		}
+		if route.CatchesUp() && at.CatchUp == nil {
+			panic(fmt.Sprintf("route: %s would miss changes on other nodes: give its mount CatchUp", route.Pattern()))
 		}
 		m.Routes = append(m.Routes, route)
 		m.HandleFunc(route.Pattern(), func(w http.ResponseWriter, r *http.Request) {
@@ -77,6 +102,9 @@ func (m *Mux) Add(at Mount, routes ...Route) {
 
 // serve calls a route's handler if the caller has its role.
 func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) error {
+	if route.CatchesUp() {
+		r = r.WithContext(at.CatchUp(r))
+	}
 	if route.Role == Stranger {
 		return route.Handle(w, r)
 	}

@@ -59,8 +59,8 @@ type API struct {
 func (a *API) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: Path, Role: route.Operator, Handle: route.Plain(Page(a.Web, false))},
-		{Method: "GET", Path: statePath, Role: route.Operator, Handle: a.getState},
-		{Method: "GET", Path: picturePath, Role: route.Operator, Handle: a.Picture},
+		{Method: "GET", Path: statePath, Role: route.Operator, CatchUp: route.Never, Handle: a.getState},
+		{Method: "GET", Path: picturePath, Role: route.Operator, CatchUp: route.Never, Handle: a.Picture},
 		{Method: "POST", Path: actionsPath, Role: route.Operator, Handle: a.postAction},
 	}
 }

@@ -86,9 +86,6 @@ func (h *ModeratorUndo) preview(w http.ResponseWriter, r *http.Request, request 
 // resolveModerator returns the user with this name if they have ever had a role.
 // It refuses any other name, even one in the log: an operator can act under any name, also under a player's.
 func (h *ModeratorUndo) resolveModerator(ctx context.Context, name string) (board.UserID, error) {
-	if err := h.Registry.Refresh(ctx); err != nil {
-		return "", err
-	}
 	user, err := h.Users.Resolve(ctx, name)
 	unknown := errors.Is(err, board.ErrRefused)
 	if err != nil && !unknown {

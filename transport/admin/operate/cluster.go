@@ -36,9 +36,9 @@ type Cluster struct {
 // Routes returns the routes of the cluster.
 func (h *Cluster) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/status", Role: route.Operator, Handle: h.getStatus},
-		{Method: "GET", Path: "/cluster", Role: route.Operator, Handle: h.getCluster},
-		{Method: "POST", Path: "/cluster/drain", Role: route.Operator, Handle: h.postDrain},
+		{Method: "GET", Path: "/status", Role: route.Operator, CatchUp: route.Never, Handle: h.getStatus},
+		{Method: "GET", Path: "/cluster", Role: route.Operator, CatchUp: route.Never, Handle: h.getCluster},
+		{Method: "POST", Path: "/cluster/drain", Role: route.Operator, CatchUp: route.Never, Handle: h.postDrain},
 		{Method: "POST", Path: "/upgrade/finish", Role: route.Operator, Handle: h.postFinishUpgrade},
 	}
 }

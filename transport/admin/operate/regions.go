@@ -19,7 +19,7 @@ type Regions struct {
 // Routes returns the routes of regions.
 func (h *Regions) Routes() []route.Route {
 	return []route.Route{
-		{Method: "GET", Path: "/regions", Role: route.Operator, Handle: h.getRegions},
+		{Method: "GET", Path: "/regions", Role: route.Operator, CatchUp: route.Never, Handle: h.getRegions},
 	}
 }
 

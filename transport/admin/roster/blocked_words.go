@@ -35,13 +35,14 @@ func (h *BlockedWords) Routes() []route.Route {
 	}
 }
 
-// getWords answers GET /blocked-words.
+// getWords answers GET /blocked-words. The ID lets a client that edits the words notice another change of them.
 func (h *BlockedWords) getWords(w http.ResponseWriter, r *http.Request) error {
-	list, err := h.Filter.List(r.Context())
+	id := h.Filter.ID()
+	list, err := h.Filter.ListWithID(r.Context(), id)
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, map[string]string{"text": list.String()})
+	return httpjson.Write(w, http.StatusOK, map[string]string{"id": id, "text": list.String()})
 }
 
 // BlockedNames is the answer to GET /blocked-words/names.

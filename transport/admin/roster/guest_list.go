@@ -60,9 +60,6 @@ func (h *GuestList) postParse(w http.ResponseWriter, r *http.Request) error {
 		const format = "it has %d names: paste at most %d at a time"
 		return unusableList(fmt.Errorf(format, len(listed), invitesPerRequestMax))
 	}
-	if err := h.Registry.Refresh(r.Context()); err != nil { // another node may have just made invites
-		return err
-	}
 	guests := make([]ListedGuest, len(listed))
 	earlier := names.NewIndex()
 	for i, name := range listed {

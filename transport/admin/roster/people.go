@@ -176,9 +176,6 @@ func (h *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if !h.Auth.Mode().HasLinks() {
-		if err := h.Registry.Refresh(r.Context()); err != nil {
-			return err
-		}
 		if !h.Registry.Directory.LockedOut(change.User) {
 			return problem.New(problem.Refused, "this board has no links, and that player is not signed out")
 		}

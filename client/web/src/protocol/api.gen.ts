@@ -288,6 +288,11 @@ export type BlockedNames = {
     /** @description Further names have a blocked word. */
     readonly more: boolean;
 };
+export type BlockedWords = {
+    /** @description The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have this ID, and send their version as `base`. Nodes of 0.6.0 and older leave it out. */
+    readonly id?: string;
+    readonly text: string;
+};
 export type BlockedName = {
     /** @enum {string} */
     readonly kind: "player" | "group" | "template";

@@ -62,7 +62,7 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQ
 	if err := c.Validate(); err != nil {
 		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
-	if c.Public { // a host may just have hidden an event on another node
+	if c.Public { // the export must fail rather than show an event that a host has just hidden on another node
 		if err := e.names.Refresh(ctx); err != nil {
 			return 0, err
 		}

@@ -121,9 +121,6 @@ const lookupsAtOnce = 32
 // ResolveExactPainters is ResolvePainter for many texts, which must be exact names or IDs. Its error is about the first
 // bad one. It suggests no names, because that takes a scan of all users.
 func (f *UserFinder) ResolveExactPainters(ctx context.Context, texts []string) ([]board.UserID, error) {
-	if err := f.Registry.Refresh(ctx); err != nil { // another node may have just given out a name
-		return nil, err
-	}
 	users := make([]board.UserID, len(texts))
 	errs := make([]error, len(texts))
 	lookups, groupCtx := errgroup.WithContext(ctx)
