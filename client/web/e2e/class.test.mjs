@@ -75,6 +75,46 @@ check("the teacher blocks 10,000 words, and renames the pupil who has one", asyn
   await signedInAs(computer, "Robert");
 });
 
+check("an outdated list of words keeps both the teacher's changes and somebody else's", async () => {
+  const field = teacher.getByLabel("Words that names may not have");
+  const block = async (text) => {
+    const headers = { Authorization: `Bearer ${process.env.PLACED_ADMIN_TOKEN}` };
+    const address = `${process.env.PLACED_ADMIN_URL}/admin/v1/attachments/blocked_words`;
+    const { id } = await (await fetch(address, { method: "POST", headers, body: text })).json();
+    await settings({ blocked_words_id: id });
+  };
+  const saved = async () => (await adminApi("blocked-words", "GET")).text;
+  await block("mouse\nrat");
+  await pollFor(teacher, teacher.locator("#desk textarea", { hasText: "mouse" }));
+  await field.fill("rat\nnewt");
+  await block("mouse\nrat\ntoad");
+  await press(teacher, "Save");
+  await waitVisible(teacher, "their changes and yours");
+  assert.deepEqual([await saved(), await field.inputValue()], ["mouse\nrat\ntoad", "rat\ntoad\nnewt"]);
+  await settings({ rankings_off: true }); // another setting is no conflict
+  await press(teacher, "Save");
+  await waitVisible(teacher, "Saved.");
+  assert.equal(await saved(), "rat\ntoad\nnewt");
+});
+
+check("an outdated form saves only what was edited, and warns before it replaces somebody's change", async () => {
+  const before = await adminApi("settings", "GET");
+  await tab(teacher, "event");
+  await section(teacher, "Pace");
+  const turns = teacher.locator("#desk details[open] input");
+  await turns.fill("3");
+  await settings({ saved_turns: 2, cooldown_ms: 7000 });
+  await press(teacher, "Save");
+  await waitVisible(teacher, "Your entries are still here");
+  assert.deepEqual([(await adminApi("settings", "GET")).saved_turns, await turns.inputValue()], [2, "3"]);
+  await press(teacher, "Save");
+  await waitVisible(teacher, "Saved.");
+  const after = await adminApi("settings", "GET");
+  assert.deepEqual([after.saved_turns, after.cooldown_ms], [3, 7000]);
+  await settings({ saved_turns: 1, cooldown_ms: before.cooldown_ms });
+  await tab(teacher, "people");
+});
+
 check("the desk warns that a list locks players out if names have no owners", async () => {
   await settings({ keep_names: false });
   await section(teacher, "Who may join");

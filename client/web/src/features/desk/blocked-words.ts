@@ -1,10 +1,13 @@
 // The section "Blocked words": the host's list, and the existing names that have one of its words.
 
-import { h, t } from "../../app.js";
-import type { BlockedName, BlockedNames, ListText } from "../../protocol/api.gen.ts";
+import { h, Refused, t } from "../../app.js";
+import type { BlockedName, BlockedNames, BlockedWords } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
+import { Draft } from "./draft.ts";
+import { mergeLines } from "./edits.ts";
 import { confirmRename } from "./person.ts";
 import { openGroup } from "./player-groups.ts";
+import { codeOf } from "./server.ts";
 import { field, hint, item, list, section, type Child, type Part } from "./widgets.ts";
 import { upload } from "../setup/upload.ts";
 
@@ -13,24 +16,42 @@ export function blockedWordsSection(desk: Desk): Part {
   const listId = () => desk.settings.blocked_words_id ?? "";
   const build = () => [
     listId() && desk.load<BlockedNames>("blocked-words/names", (found) => existingNames(desk, found)),
-    desk.load<ListText>("blocked-words", ({ text }) => [wordsForm(desk, text)]),
+    desk.load<BlockedWords>("blocked-words", (saved) => [wordsForm(desk, saved)]),
   ];
   return section(t("desk.blockedWords"), () => "", build, () => [listId(), desk.revision]);
 }
 
-function wordsForm(desk: Desk, text: string): HTMLElement {
-  const seen = desk.settings;
-  const words = h("textarea", { rows: 4, autocomplete: "off", autocapitalize: "off", spellcheck: "false" }, text);
+/** The words come with their ID, because the desk's settings may be older or newer than they are. */
+function wordsForm(desk: Desk, saved: BlockedWords): HTMLElement {
+  // A node of 0.6.0 sends no ID.
+  const settingsOf = ({ id = desk.settings.blocked_words_id ?? "" }) => ({ ...desk.settings, blocked_words_id: id });
+  const draft = new Draft(desk);
+  const attributes = { rows: 4, autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
+  const words = h("textarea", attributes, saved.text);
+  let base = { text: saved.text, settings: settingsOf(saved) }; // what the text in the field was edited from
+  const merge = async () => {
+    const theirs = await desk.server.get<BlockedWords>("blocked-words");
+    words.value = mergeLines(base.text, words.value, theirs.text);
+    base = { text: theirs.text, settings: settingsOf(theirs) };
+  };
   const save = async () => {
     const isEmpty = words.value.trim() === "";
     const { id } = isEmpty ? { id: "" } : await upload<{ id: string }>(desk, "attachments/blocked_words", words.value);
-    await desk.save({ patch: { blocked_words_id: id } }, seen);
+    try {
+      await draft.save({ blocked_words_id: id }, base.settings);
+    } catch (err) {
+      if (codeOf(err) !== "stale") throw err;
+      await merge();
+      throw new Refused(t("desk.blockedWords.merged"), "stale");
+    }
   };
-  return h("form", { class: "desk-stack desk-list-form" },
+  const form = draft.form(
     field(t("desk.blockedWords.label"), words),
     hint(t("desk.blockedWords.hint")),
     desk.submit(t("desk.save"), save),
   );
+  form.classList.add("desk-list-form");
+  return form;
 }
 
 function existingNames(desk: Desk, { names, more }: BlockedNames): Child[] {

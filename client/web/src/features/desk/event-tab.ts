@@ -9,6 +9,7 @@ import { afterClosing } from "./after-closing.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
 import { downloads } from "./downloads.ts";
+import { Draft } from "./draft.ts";
 import { coloursButton, sizeSection } from "./growth.ts";
 import { nextEventSection } from "./next-event.ts";
 import { rankingsSection } from "./rankings.ts";
@@ -47,6 +48,7 @@ export function eventTab(desk: Desk): Part {
 
 function announcement(desk: Desk): Child[] {
   const { announcement: current, announcement_until_ms: untilMs } = desk.settings;
+  const draft = new Draft(desk);
   const banner = h("p", { class: "desk-banner" }, current);
   const text = h("input", { value: current, required: true, pattern: ".*\\S.*", autocomplete: "off" });
   text.addEventListener("input", () => {
@@ -60,11 +62,11 @@ function announcement(desk: Desk): Child[] {
   ]);
   const publish = () => {
     const endMs = length.value === "same" ? untilMs! : length.value === "0" ? 0 : desk.nowMs + Number(length.value);
-    return desk.save({ patch: { announcement: text.value.trim(), announcement_until_ms: endMs } });
+    return draft.save({ announcement: text.value.trim(), announcement_until_ms: endMs });
   };
-  const remove = current && desk.button(t("desk.remove"), () => desk.save({ patch: { announcement: "" } }));
+  const remove = current && desk.button(t("desk.remove"), () => draft.save({ announcement: "" }));
   const buttons = row(remove, desk.submit(t("desk.publish"), publish));
-  return [h("form", { class: "desk-stack" }, field(t("desk.message"), text), banner, field(t("desk.showFor"), length), buttons)];
+  return [draft.form(field(t("desk.message"), text), banner, field(t("desk.showFor"), length), buttons)];
 }
 
 function protectedAreas(desk: Desk): Child[] {

@@ -2,6 +2,7 @@
 
 import { h, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
+import { Draft } from "./draft.ts";
 import { check, duration, durationSelect, field, hint, section, type Child, type Part } from "./widgets.ts";
 
 const WAIT_SECONDS = [0, 60, 120, 300];
@@ -16,15 +17,16 @@ export function newcomersSection(desk: Desk): Part {
 
 function form(desk: Desk): Child[] {
   const { newcomer_wait_ms: waitMs = 0, captcha = false, keep_names: keepNames = false } = desk.settings;
+  const draft = new Draft(desk);
   const wait = durationSelect(WAIT_SECONDS, waitMs);
   const ask = h("input", { type: "checkbox", checked: captcha });
   const keep = h("input", { type: "checkbox", checked: keepNames });
   const choosesNames = (desk.settings.sign_in ?? "open") === "open";
   const save = () => {
     const names = choosesNames && { keep_names: keep.checked };
-    return desk.save({ patch: { newcomer_wait_ms: Number(wait.value), captcha: ask.checked, ...names } });
+    return draft.saveEdited({ newcomer_wait_ms: Number(wait.value), captcha: ask.checked, ...names });
   };
-  return [h("form", { class: "desk-stack" },
+  return [draft.form(
     h("div", {}, field(t("desk.firstTile"), wait), hint(t("desk.newcomersEffect"))),
     h("div", {}, check(ask, t("desk.askCaptcha")), hint(t("desk.captchaEffect"))),
     choosesNames ? check(keep, t("desk.keepNames")) : "",

@@ -2,6 +2,7 @@
 
 
 import type { PlannedChange, SettingsChange, SettingsPatch, SettingsRecord } from "../../protocol/api.gen.ts";
+import { differ } from "./edits.ts";
 
 /** A change of settings without the version that it is based on. The class Server adds that when it sends the change. */
 export type Change = Omit<SettingsChange, "base">;
@@ -54,7 +55,6 @@ export function openNow(s: SettingsRecord): Change {
 
 /** Reports whether a change that was made from seen would overwrite what somebody else has changed since. */
 export function conflicts(change: Change, seen: SettingsRecord, current: SettingsRecord): boolean {
-  const differ = (a: unknown, b: unknown) => JSON.stringify(a || null) !== JSON.stringify(b || null); // the server omits zero values
   if (change.plan_remove !== undefined && differ(seen.plan, current.plan)) return true;
   const patch = change.patch ?? {};
   const resumes = seen.paused && patch.frozen === false;

@@ -5,6 +5,7 @@ import type { SettingsRecord } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import { isPainted } from "../setup/colours.ts";
 import type { Desk } from "./desk.ts";
+import { Draft } from "./draft.ts";
 import { changeNow } from "./growth-plan.ts";
 import { checkOpenAreaFits } from "./growth.ts";
 import {
@@ -25,8 +26,12 @@ const PRESETS = {
 export function paceSection(desk: Desk): Part {
   const build = () => {
     const { cooldown, turns, elements } = paceFields(desk.settings);
-    const save = () => desk.save({ patch: { cooldown_ms: Number(cooldown.value), saved_turns: turns.valueAsNumber } });
-    return [h("form", { class: "desk-stack" }, ...elements, desk.submit(t("desk.save"), save))];
+    const draft = new Draft(desk);
+    const save = () => {
+      const editedTurns = turns.value !== turns.defaultValue && { saved_turns: turns.valueAsNumber }; // 0 shows as 1
+      return draft.saveEdited({ cooldown_ms: Number(cooldown.value), ...editedTurns });
+    };
+    return [draft.form(...elements, desk.submit(t("desk.save"), save))];
   };
   const key = () => [desk.settings.cooldown_ms, desk.settings.saved_turns];
   return section(t("desk.pace"), () => paceText(desk.settings.cooldown_ms), build, key);

@@ -49,12 +49,21 @@ export function numberInput(value: number | "", min: number, max: number): HTMLI
   return h("input", { ...NUMBER_FIELD, inputmode: "numeric", required: true, value, min, max });
 }
 
-/** Rebuilds an element's children only when the key changes, so that polling disturbs neither typing nor focus. */
-export function keyed(element: HTMLElement, key: () => unknown, build: () => Child[]): Part {
+/** The attribute of a form with unsaved edits. See Draft. */
+export const DRAFT_MARK = "data-draft";
+export const hasDraft = (element: Element) => element.querySelector(`[${DRAFT_MARK}]`) !== null;
+
+/**
+ * Rebuilds an element's children only when the key changes, so that polling disturbs neither typing nor focus.
+ * While isHeld is true for the element, the rebuild waits.
+ */
+export function keyed(
+  element: HTMLElement, key: () => unknown, build: () => Child[], isHeld = (_element: Element) => false,
+): Part {
   let shown: string | null = null;
   const update = () => {
     const next = JSON.stringify(key());
-    if (next === shown) return;
+    if (next === shown || isHeld(element)) return;
     shown = next;
     const focused = element.contains(document.activeElement);
     element.replaceChildren(...build());
@@ -66,7 +75,8 @@ export function keyed(element: HTMLElement, key: () => unknown, build: () => Chi
 /** A collapsible section whose heading shows the current value. Its content is built when it opens and when the key changes. */
 export function section(title: string, value: () => string, build: () => Child[], key: () => unknown = value): Part {
   const heading = keyed(h("span"), value, () => [value()]);
-  const content = keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []));
+  const isHeld = (holder: Element): boolean => element.open && hasDraft(holder); // closing discards a draft
+  const content = keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []), isHeld);
   const toggle = () => {
     content.update();
     if (element.open) element.scrollIntoView({ block: "nearest" });

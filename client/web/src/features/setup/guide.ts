@@ -11,7 +11,7 @@ import { invites } from "../desk/people-tab.ts";
 import { nextClosing, nextOpening } from "../desk/schedule.ts";
 import { sizeAndPace } from "../desk/size-and-pace.ts";
 import { plannedList, timesForm } from "../desk/timetable.ts";
-import { hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
+import { hasDraft, hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
 import { awaitsSetup } from "./awaits-setup.ts";
 import { isPainted } from "./colours.ts";
 import { identity, identityKey } from "./identity.ts";
@@ -95,7 +95,8 @@ export class SetupGuide implements Part {
     });
     this.#opener.id = "setup-open";
     this.#content = keyed(stack(), () => this.#at, () => {
-      this.#forms = this.#stage.forms.map((form) => keyed(stack(), () => [form.key(desk)], () => form.build(desk)));
+      const partOf = (form: Form) => keyed(stack(), () => [form.key(desk)], () => form.build(desk), hasDraft);
+      this.#forms = this.#stage.forms.map(partOf);
       return this.#forms.map((form) => form.element);
     });
     // After a cancelled Next, another button's change must not make the guide move on.
@@ -157,7 +158,8 @@ export class SetupGuide implements Part {
     this.#content.update();
     for (const form of this.#forms) form.update();
     const saving = this.#saving;
-    if (saving !== null && (!this.#guide.contains(saving.form) || this.#desk.settings.version > saving.version)) this.#go(this.#at + 1);
+    if (saving === null || hasDraft(this.#guide)) return; // a new version of the settings is then somebody else's
+    if (!this.#guide.contains(saving.form) || this.#desk.settings.version > saving.version) this.#go(this.#at + 1);
   }
 
   /** Next saves what the host has changed, as if they had pressed the form's own button. */

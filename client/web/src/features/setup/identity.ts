@@ -2,9 +2,10 @@
 
 import { h, Refused, t, url } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
-import type { EventLink, SettingsPatch } from "../../protocol/api.gen.ts";
+import type { EventLink, SettingsPatch, SettingsRecord } from "../../protocol/api.gen.ts";
 import { fetchRulesAndLinks, type RulesAndLinks } from "../about/attachments.ts";
 import type { Desk } from "../desk/desk.ts";
+import { Draft } from "../desk/draft.ts";
 import { closeButton, field, hint, row, section, stack, type Child, type Part } from "../desk/widgets.ts";
 import { linkAddress } from "./link-address.ts";
 import { smallLogo } from "./small-logo.ts";
@@ -26,13 +27,17 @@ export function identitySection(desk: Desk): Part {
 }
 
 export function identity(desk: Desk): Child[] {
-  return [desk.load(() => fetchRulesAndLinks(desk.settings.rules_id, desk.settings.links_id), (saved) => [identityForm(desk, saved)])];
+  const read = async () => {
+    const seen = desk.settings; // a poll may replace them during the request
+    return { seen, saved: await fetchRulesAndLinks(seen.rules_id, seen.links_id) };
+  };
+  return [desk.load(read, ({ seen, saved }) => [identityForm(desk, seen, saved)])];
 }
 
 const attach = async (desk: Desk, kind: string, body: Blob | string) => (body === "" ? "" : (await upload<{ id: string }>(desk, `attachments/${kind}`, body)).id);
 
-function identityForm(desk: Desk, saved: RulesAndLinks): HTMLElement {
-  const seen = desk.settings;
+function identityForm(desk: Desk, seen: SettingsRecord, saved: RulesAndLinks): HTMLElement {
+  const draft = new Draft(desk, seen);
   const title = h("input", { value: seen.title ?? "", maxlength: TITLE_CHARS_MAX, autocomplete: "off" });
   const logoId = h("input", { value: seen.logo_id ?? "", hidden: true });
   // The rules have no maxlength, which would silently cut off a pasted text.
@@ -47,9 +52,9 @@ function identityForm(desk: Desk, saved: RulesAndLinks): HTMLElement {
       rules_id: await attach(desk, "rules", rules.value.trim()),
       links_id: await attach(desk, "links", list.length === 0 ? "" : JSON.stringify(list)),
     };
-    await desk.save({ patch }, seen);
+    await draft.saveEdited(patch);
   };
-  return h("form", { class: "desk-stack" },
+  return draft.form(
     field(t("setup.title"), title), logoField(desk, logoId), field(t("setup.rules_id"), rules), hint(t("setup.rulesHint")), ...links.elements,
     desk.submit(t("setup.save"), save),
   );
