@@ -32,7 +32,6 @@ import (
 type Operator interface {
 	moderation.Operator
 	SettingsHistory(ctx context.Context) ([]board.SettingsRecord, error)
-	RefreshSettings(ctx context.Context) error
 }
 
 // Config is what the services need. The store and the actors must run until Close has returned.

@@ -39,7 +39,7 @@ func (s *Services) newRefreshers(cfg *Config) []*refresher {
 	if !cfg.Store.Capabilities().Shared {
 		return nil
 	}
-	return []*refresher{{read: cfg.Operator.RefreshSettings}, {read: s.People.Refresh}, {read: s.Groups.Refresh}}
+	return []*refresher{{read: cfg.Reader.RefreshSettings}, {read: s.People.Refresh}, {read: s.Groups.Refresh}}
 }
 
 // refresher lets concurrent requests share the reads of one journal. It runs one read at a time.

@@ -1,4 +1,4 @@
-package ops
+package query
 
 import (
 	"context"
@@ -17,15 +17,15 @@ const (
 )
 
 // RefreshSettings waits until this node has the newest settings in the store.
-func (o *Operator) RefreshSettings(ctx context.Context) error {
+func (r *Reader) RefreshSettings(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	head, err := o.node.Store.Head(ctx, store.Settings())
+	head, err := r.node.Store.Head(ctx, store.Settings())
 	if err != nil {
 		return fmt.Errorf("actors: refresh settings: %w", err)
 	}
-	for o.node.Rules().Version() < head.Version {
-		o.router.NeedSettings(head.Version) // a busy actor ignores the message, so the loop repeats it
+	for r.node.Rules().Version() < head.Version {
+		r.router.NeedSettings(head.Version) // a busy actor ignores the message, so the loop repeats it
 		if !worker.Sleep(ctx, refreshCheckEvery) {
 			return fmt.Errorf("actors: refresh settings: %w", ctx.Err())
 		}
