@@ -14,7 +14,7 @@ import (
 // A route that does not catch up can miss what the staff has just changed on another node.
 // So only the routes that describe one node, and must answer while the store hangs, may leave that out.
 func TestOnlyStatusRoutesSkipCatchingUp(t *testing.T) {
-	h := start(t, nil)
+	h := newHarness(t, nil, nil)
 	var skipping []string
 	for _, r := range slices.Concat(h.publicMux.Routes, h.adminMux.Routes) {
 		if r.Role >= route.Moderator && !r.CatchesUp() && !strings.HasPrefix(r.Path, "/debug/") {

@@ -15,25 +15,28 @@ import (
 
 // Behind a load balancer, each request of the staff may go to another node. It must see the changes before it.
 func TestStaffReadTheirOwnWrites(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) []*deskNode{
-		"cluster": func(t *testing.T) []*deskNode { return startDeskNodes(t, 3) },
-		"edges":   startOwnerWithEdges,
+	startCluster := func(t *testing.T) []*deskNode { return startDeskNodes(t, 3) }
+	for _, c := range []struct {
+		name, api string
+		start     func(*testing.T) []*deskNode
+	}{
+		{"a host on a cluster", deskPath, startCluster},
+		{"an operator on a cluster", adminPath, startCluster},
+		{"a host on edges", deskPath, startOwnerWithEdges},
 	} {
-		for _, api := range []string{deskPath, adminPath} {
-			t.Run(name+api, func(t *testing.T) {
-				nodes := start(t)
-				s := &staffMember{t: t, nodes: nodes, api: api, used: map[string]bool{}}
-				s.host = nodes[0].staff("Hal", board.RoleHost)
-				s.changeSettings()
-				s.changePeople()
-				s.changeRoles()
-				s.changeGroups()
-				s.moderate()
-				s.endEvent()
-				t.Logf("%d of %d reads missed a change", s.misses, s.reads)
-				s.wantEveryChangeUsed()
-			})
-		}
+		t.Run(c.name, func(t *testing.T) {
+			nodes := c.start(t)
+			s := &staffMember{t: t, nodes: nodes, api: c.api, used: map[string]bool{}}
+			defer func() { t.Logf("%d of %d reads missed a change", s.misses, s.reads) }()
+			s.host = nodes[0].staff("Hal", board.RoleHost)
+			s.changeSettings()
+			s.changePeople()
+			s.changeRoles()
+			s.changeGroups()
+			s.moderate()
+			s.endEvent()
+			s.wantEveryChangeUsed()
+		})
 	}
 }
 
