@@ -15,8 +15,9 @@ func TestClusterRehearsal(t *testing.T) {
 		"--cassandra-hosts", cassandratest.SharedAddr(t), "--keyspace", cassandratest.NewKeyspace(),
 		"--players", "1000", "--placements", "2000", "--side", "200",
 		"--rate", "10", "--newcomers", "1", "--viewers", "5", "--duration", "5s")
-	wantFigures(t, report, "cores", "balancerCores", "cassandraCores", "requestsPerPlacement", "newPastP50Ns")
-	for _, line := range []string{"kill, resize", "warming Cassandra up", "shards: commit", "rankings: head"} {
+	wantFigures(t, report, "cores", "balancerCores", "cassandraCores", "requestsPerPlacement", "newPastP50Ns",
+		"cassandraCpuPerPlacementNs", "rankingsAfterKillNs")
+	for _, line := range []string{"kill, resize", "warming Cassandra up", "shards: commit", "rankings: head", "takeover"} {
 		if !strings.Contains(stdout+progress, line) {
 			t.Errorf("the output lacks %q", line)
 		}

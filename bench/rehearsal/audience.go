@@ -29,10 +29,11 @@ const (
 
 // Names of requests that the report treats specially. The last three are only timed, and cannot fail.
 const (
-	pastRequest   = "a past board"
-	streamRequest = "from a placement to its event"
-	screenRequest = "from a placement to the viewers' screens"
-	busyRequest   = "one try of a placement that is refused as busy"
+	pastRequest    = "a past board"
+	openingRequest = "opening the history"
+	streamRequest  = "from a placement to its event"
+	screenRequest  = "from a placement to the viewers' screens"
+	busyRequest    = "one try of a placement that is refused as busy"
 )
 
 // atShare lets random players send a kind of request, at a share of the rate of placements.

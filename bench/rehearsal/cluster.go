@@ -78,24 +78,6 @@ func (r *run) warmUpCassandra(ctx context.Context) error {
 	})
 }
 
-// nodeToKill returns the node whose death costs the most. That is the one that runs the jobs, and so also the rankings
-// and the event stream. Releases up to 0.5.0 do not say which that is, so they lose their first node.
-func (r *run) nodeToKill(ctx context.Context) *target.Node {
-	if r.balancer == nil { // all people use the first node
-		return r.node
-	}
-	for _, node := range r.node.Nodes() {
-		admin, err := node.Admin()
-		if err != nil {
-			continue
-		}
-		if cluster, err := admin.Cluster(ctx); err == nil && cluster.JobsNode == cluster.Node {
-			return node
-		}
-	}
-	return r.node
-}
-
 // resizeRegions changes the size of the regions once. Unlike the kill, that excuses no slow answer.
 func (r *run) resizeRegions(ctx context.Context) error {
 	if err := measure.TimerWait(ctx, r.start.Add(r.share(resizeAfter))); err != nil {

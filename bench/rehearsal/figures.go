@@ -17,6 +17,7 @@ const (
 	memoryGrowthMax = 1.1  // from the second third of the rehearsal to the last
 	recoveryMax     = 15 * time.Second
 	pastP99Max      = 2 * time.Second
+	openingP50Max   = 500 * time.Millisecond
 	screenP99Max    = 500 * time.Millisecond
 )
 
@@ -39,9 +40,9 @@ func (r *run) timed(name string, send func() error) error {
 	return err
 }
 
-// record adds a request, unless the restart excuses it.
+// record adds a request, unless the kill excuses it.
 func (r *run) record(name string, begin, end time.Time, err error) {
-	if r.duringRestart(begin, end) {
+	if r.duringOutage(begin, end) {
 		return
 	}
 	r.requests.mu.Lock()
@@ -60,7 +61,7 @@ func (r *run) record(name string, begin, end time.Time, err error) {
 
 // addFigures adds everything but the checks of correctness to the report.
 func (r *run) addFigures(report *measure.Report) {
-	table := report.AddTable("answers, apart from the restart", measure.SummaryColumns("request", "failed"))
+	table := report.AddTable("answers, apart from the outage", measure.SummaryColumns("request", "failed"))
 	r.addPlacements(report, table)
 	for _, name := range slices.Sorted(maps.Keys(r.requests.byName)) {
 		kind := r.requests.byName[name]
@@ -69,6 +70,11 @@ func (r *run) addFigures(report *measure.Report) {
 		if name == pastRequest {
 			report.Figures["pastP99Ns"] = float64(summary.P99)
 			report.AddChecks(measure.Within("p99 of a past board", summary.P99, pastP99Max))
+		}
+		if name == openingRequest {
+			report.Figures["openingP50Ns"] = float64(summary.P50)
+			report.Figures["openingFailures"] = float64(kind.failed.count)
+			report.AddChecks(measure.Within("median of "+openingRequest, summary.P50, openingP50Max))
 		}
 		if name == screenRequest {
 			report.Figures["screenP99Ns"] = float64(summary.P99)
@@ -80,7 +86,7 @@ func (r *run) addFigures(report *measure.Report) {
 			report.AddChecks(check)
 		}
 	}
-	r.addRestart(report)
+	r.addOutage(report)
 	r.addRecoveries(report)
 	r.addHealth(report)
 }
@@ -89,7 +95,7 @@ func (r *run) addPlacements(report *measure.Report, table *measure.Table) {
 	answers, lags := measure.NewRecorder(), measure.NewRecorder()
 	planned, accepted := 0, 0
 	for n, result := range r.placements {
-		if due := r.dueOf(n); !r.duringRestart(due, due.Add(result.waited)) {
+		if due := r.dueOf(n); !r.duringOutage(due, due.Add(result.waited)) {
 			planned++
 			answers.Record(0, result.waited)
 			lags.Record(0, result.lag)
@@ -112,29 +118,36 @@ func (r *run) addPlacements(report *measure.Report, table *measure.Table) {
 	)
 }
 
-// addRestart reports the placements that the restart excuses. They have no limit, but the audit includes them.
-func (r *run) addRestart(report *measure.Report) {
+// addOutage reports the placements that the kill excuses. They have no limit, but the audit includes them.
+func (r *run) addOutage(report *measure.Report) {
 	if r.killedAt.IsZero() {
 		return
 	}
 	answers := measure.NewRecorder()
 	failed := 0
 	for n, result := range r.placements {
-		if due := r.dueOf(n); r.duringRestart(due, due.Add(result.waited)) {
+		if due := r.dueOf(n); r.duringOutage(due, due.Add(result.waited)) {
 			answers.Record(0, result.waited)
 			if result.sequence == 0 {
 				failed++
 			}
 		}
 	}
-	table := report.AddTable("answers during the restart", measure.SummaryColumns("request", "failed"))
+	table := report.AddTable("answers during the outage", measure.SummaryColumns("request", "failed"))
 	table.AddSummary("a placement", answers.Summary(), failed)
 }
 
 func (r *run) addRecoveries(report *measure.Report) {
 	table := report.AddTable("waits", []string{"for", "longest s"})
-	if !r.killedAt.IsZero() {
-		table.Add("the node after "+afterKill, fmt.Sprintf("%.1f", r.readyAt.Sub(r.killedAt).Seconds()))
+	if outage := r.readyAt.Sub(r.killedAt).Round(time.Millisecond); r.victimStaysDead() {
+		const name = "the other nodes' takeover after " + afterKill
+		table.Add(name, fmt.Sprintf("%.1f", outage.Seconds()))
+		report.AddChecks(measure.Within(name, outage, recoveryMax))
+	} else if r.has(Kill) {
+		table.Add("the node after "+afterKill, fmt.Sprintf("%.1f", outage.Seconds()))
+	}
+	if took, ok := r.recovered["rankings after "+afterKill]; ok {
+		report.Figures["rankingsAfterKillNs"] = float64(took)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.recovered)) {
 		took := r.recovered[name].Round(time.Millisecond)

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// The host asks for the film after this share of the time, when the node is back from its restart.
+// The host asks for the film after this share of the time, when the outage is over.
 const filmAfter = 2 * killAfter
 
 // downloadFilm lets the host download a film of the whole event.

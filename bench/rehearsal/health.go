@@ -125,13 +125,10 @@ func (h *health) countRequests(ctx context.Context, sign int, nodes ...*target.N
 	return nil
 }
 
-// restart kills a node and waits until its next process is ready.
+// restart starts a killed node, and waits until it is ready.
 func (h *health) restart(ctx context.Context, node *target.Node) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.nodes[node].cpuTotal = 0
-	if err := node.Kill(); err != nil {
-		return err
-	}
 	return node.Start(ctx)
 }

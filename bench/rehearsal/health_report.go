@@ -64,6 +64,7 @@ func (r *run) addPrograms(report *measure.Report, nodesCPU time.Duration) {
 		cpu += used.cpu
 	}
 	report.Figures["cassandraCores"] = add(fmt.Sprintf("Cassandra (%d on this machine)", len(r.health.cassandra)), cpu)
+	report.Figures["cassandraCpuPerPlacementNs"] = float64(cpu / time.Duration(len(r.placements)))
 }
 
 // addRequests lists the requests to Cassandra, the most frequent purpose first.

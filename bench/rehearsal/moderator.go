@@ -3,7 +3,6 @@ package rehearsal
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"time"
 
@@ -17,8 +16,6 @@ import (
 
 const (
 	removeEvery = time.Minute
-	// The node is killed after this share of the time. So the last two thirds show whether its memory keeps growing.
-	killAfter = 0.2
 	// awaitTimeout ends the wait for rankings or a past board. The wait then counts with this length.
 	awaitTimeout   = 15 * time.Minute
 	awaitPollEvery = 250 * time.Millisecond
@@ -79,70 +76,20 @@ func (r *run) remove(ctx context.Context, troll int) error {
 	return err
 }
 
-// killOnce kills a node, and starts it again at once.
-func (r *run) killOnce(ctx context.Context) error {
-	if err := measure.TimerWait(ctx, r.start.Add(r.share(killAfter))); err != nil {
-		return err
-	}
-	node := r.nodeToKill(ctx)
-	if err := r.health.countRequests(ctx, afterPlay, node); err != nil { // the next process counts from 0
-		return err
-	}
-	killedAt := time.Now()
-	r.mu.Lock()
-	r.killedAt = killedAt
-	r.mu.Unlock()
-	if err := r.health.restart(ctx, node); err != nil {
-		return fmt.Errorf("restart the node: %w", err)
-	}
-	r.mu.Lock()
-	r.readyAt = time.Now()
-	r.mu.Unlock()
-	return r.awaitReaders(ctx, afterKill, killedAt)
-}
-
-// repeatAfterKill sends a request. If the request fails and the killed node was down meanwhile, it waits for the node,
-// and sends the request once more. The moderator needs this, because the admin port is not behind the balancer.
-func (r *run) repeatAfterKill(ctx context.Context, send func() error) error {
-	sentAt := time.Now()
-	err := send()
-	if err == nil || !r.wasDownSince(sentAt) {
-		return err
-	}
-	for r.wasDownSince(time.Now()) {
-		if err := sleep(ctx, awaitPollEvery); err != nil {
-			return err
-		}
-	}
-	return send()
-}
-
-// wasDownSince reports whether the killed node has been down at any moment since the given time.
-func (r *run) wasDownSince(since time.Time) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return !r.killedAt.IsZero() && (r.readyAt.IsZero() || r.readyAt.After(since))
-}
-
-// duringRestart reports whether the restart excuses a request that was due at a time. That includes the people's retries.
-func (r *run) duringRestart(due, answered time.Time) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.killedAt.IsZero() || answered.Before(r.killedAt) || due.Before(r.killedAt.Add(-retryAfter)) {
-		return false
-	}
-	return r.readyAt.IsZero() || due.Before(r.readyAt.Add(reconnectWithin))
-}
-
-// awaitReaders waits until a node that has just started serves rankings and a past board.
+// awaitReaders waits until the nodes serve rankings and a past board.
 func (r *run) awaitReaders(ctx context.Context, after string, since time.Time) error {
 	return r.await(ctx, after, since, r.hasRankings)
 }
 
-// hasRankings reports whether the node serves rankings.
+// hasRankings reports whether the nodes serve rankings. The top lists alone may come from a node's cache.
 func (r *run) hasRankings(ctx context.Context) bool {
-	top, err := r.players.visitor(0).Rankings(ctx)
-	return err == nil && !top.Loading && top.Event.Players > 0
+	api := r.players.signedIn(rand.N(r.Players))
+	top, err := api.Rankings(ctx)
+	if err != nil || top.Loading || top.Event.Players == 0 {
+		return false
+	}
+	own, err := api.OwnRanks(ctx, false)
+	return err == nil && !own.Loading
 }
 
 // await records how long rankings and a past board take to come back, as far as the rehearsal uses them.

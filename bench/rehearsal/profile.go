@@ -114,7 +114,7 @@ var costs = []cost{
 }
 
 // profileNode collects a node's processor profiles until the rehearsal's end.
-// It skips those that fail, as during the restart.
+// It skips those that fail, as while the node is dead.
 func (r *run) profileNode(ctx context.Context, node *target.Node) error {
 	admin, err := node.Admin()
 	if err != nil {

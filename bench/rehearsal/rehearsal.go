@@ -2,8 +2,8 @@
 // Begin with Run.
 //
 // It paints a board (board.go), and then lets players place (placements.go) while an audience watches (audience.go) and a moderator
-// works (moderator.go). It kills a node once. At the end, it checks every answer against the journals (journals.go).
-// cluster.go has what only a cluster needs.
+// works (moderator.go). It kills a node once (kill.go). At the end, it checks every answer against the journals
+// (journals.go). cluster.go has what only a cluster needs.
 //
 // Loss (loss.go) uses the same board and placements to measure the continuous backup.
 package rehearsal
@@ -94,7 +94,8 @@ type run struct {
 	history  *fill.History
 	node     *target.Node     // the first node, which knows the others
 	balancer *target.Balancer // nil if all people use the first node
-	admin    *client.Admin
+	victim   *target.Node     // the node that the part Kill hits
+	admin    *client.Admin    // of a node that runs at the end
 	config   client.Config
 	players  *players
 	start    time.Time
@@ -109,7 +110,7 @@ type run struct {
 
 	mu        sync.Mutex // guards the fields below
 	killedAt  time.Time
-	readyAt   time.Time
+	readyAt   time.Time                // when the killed node was back, or the other nodes had taken over
 	recovered map[string]time.Duration // the longest wait for rankings and for the past, by what was awaited
 }
 
@@ -176,6 +177,9 @@ func (r *run) play(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("found the groups: %w", err)
 	}
+	if err := r.chooseVictim(ctx); err != nil {
+		return err
+	}
 	r.prepareHealth(ctx)
 	if err := r.health.countRequests(ctx, beforePlay, r.node.Nodes()...); err != nil {
 		return err
@@ -186,7 +190,7 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.playParts(ctx, groups); err != nil {
 		return err
 	}
-	return r.health.countRequests(ctx, afterPlay, r.node.Nodes()...)
+	return r.health.countRequests(ctx, afterPlay, r.survivors()...)
 }
 
 func (r *run) playParts(ctx context.Context, groups []board.Group) error {
@@ -201,7 +205,7 @@ func (r *run) playParts(ctx context.Context, groups []board.Group) error {
 		Groups:    func(ctx context.Context) error { return r.useGroups(ctx, groups) },
 		Rankings:  r.readRankings,
 		Cards:     r.openCards,
-		Slider:    r.moveSliders,
+		Slider:    r.visitHistory,
 		Stream:    r.listenToStream,
 		Moderator: r.moderate,
 		Kill:      r.killOnce,

@@ -2,21 +2,24 @@ package rehearsal
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"net/http"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/bench/measure"
 )
 
 const (
 	sliderVisitors = 20
-	sliderStops    = 240             // the most moments that the page's slider offers
+	sliderStops    = 240             // the page offers 64 at a time, and they move as the event goes on
 	sliderPause    = 3 * time.Second // the average time that a visitor looks at a past board
+
+	openEvery = 10 * time.Second // somebody opens the history
+	// stopsWaitMax is how long the page waits for the slider's stops. A later answer counts as a failure.
+	stopsWaitMax = 4 * time.Second
 )
 
 // stopMs returns the time of one of the slider's stops.
@@ -62,8 +65,8 @@ func (r *run) awaitStop(ctx context.Context, server string, stop int) error {
 	}
 }
 
-// moveSliders lets visitors jump to one moment of the past after the other.
-func (r *run) moveSliders(ctx context.Context) error {
+// visitHistory lets visitors jump to one moment of the past after the other, while further visitors open the history.
+func (r *run) visitHistory(ctx context.Context) error {
 	var visitors sync.WaitGroup
 	defer visitors.Wait()
 	for visitor := range sliderVisitors {
@@ -75,26 +78,44 @@ func (r *run) moveSliders(ctx context.Context) error {
 			}
 		})
 	}
-	return nil
+	return r.atRate(ctx, 1/min(openEvery, r.Duration).Seconds(), 0, func(int, time.Time) { r.openHistory(ctx) })
 }
 
-// fetchPast downloads a past board. It does not unpack it, because that would take processor time from the node.
+// openHistory does what the page does when a player presses "History". It fetches the slider's span and its stops
+// at once, and then the board of the last stop.
+func (r *run) openHistory(ctx context.Context) {
+	player := rand.N(r.Players)
+	api, path := r.players.signedIn(player), "/api/v1/past/"+r.config.Epoch
+	var span struct {
+		LastMs int64 `json:"last_ms"`
+	}
+	_ = r.timed(openingRequest, func() error {
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		begin := time.Now()
+		var both errgroup.Group
+		both.Go(func() error { return get(ctx, api, path, &span) })
+		both.Go(func() error { return get(ctx, api, path+"/film?fine=1", nil) })
+		if err := both.Wait(); err != nil {
+			return err
+		}
+		if took := time.Since(begin); took > stopsWaitMax {
+			return fmt.Errorf("the answers came after %v, when the page has stopped waiting", took)
+		}
+		return nil
+	})
+	lastStop := time.UnixMilli(span.LastMs + 999).Truncate(time.Second) // may be in the future
+	if span.LastMs == 0 || measure.TimerWait(ctx, lastStop) != nil {
+		return
+	}
+	_ = r.timed(pastRequest, func() error { return r.fetchPast(ctx, r.players.url, player, lastStop.UnixMilli()) })
+}
+
+// fetchPast downloads a past board.
 func (r *run) fetchPast(ctx context.Context, server string, visitor int, atMs int64) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	url := fmt.Sprintf("%s/api/v1/past/%s/board?at_ms=%d", server, r.config.Epoch, atMs/1000*1000)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Accept-Encoding", "gzip")
-	response, err := r.players.visitor(visitor).HTTPClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode == http.StatusOK {
-		return err
-	}
-	return errors.New(response.Status)
+	api := r.players.visitor(visitor)
+	api.URL = server
+	return get(ctx, api, fmt.Sprintf("/api/v1/past/%s/board?at_ms=%d", r.config.Epoch, atMs/1000*1000), nil)
 }

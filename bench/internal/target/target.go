@@ -320,7 +320,7 @@ func (n *Node) Admin() (*client.Admin, error) {
 	return &client.Admin{URL: n.AdminURL, Token: string(bytes.TrimSpace(token)), By: "bench"}, nil
 }
 
-// Stop asks the process to end gracefully and waits for it.
+// Stop asks the process to end gracefully and waits for it. After Kill, it does nothing.
 func (n *Node) Stop() error { return n.end(syscall.SIGTERM) }
 
 // Kill ends the process at once.
@@ -337,7 +337,10 @@ func (n *Node) end(signal os.Signal) error {
 		<-n.exited
 		return fmt.Errorf("the node did not end within %v and was killed; the end of its log:\n%s", stopTimeout, n.logTail())
 	}
-	if n.exitErr != nil && signal != syscall.SIGKILL {
+	if signal == syscall.SIGKILL {
+		n.exitErr = nil // it only repeats the signal
+	}
+	if n.exitErr != nil {
 		return fmt.Errorf("the node exited with an error: %w; the end of its log:\n%s", n.exitErr, n.logTail())
 	}
 	return nil
