@@ -104,8 +104,11 @@ func (r *run) paintBoard(ctx context.Context) (*paintedBoard, error) {
 	r.Logf("painting the board: %d names", r.Names)
 	painted := &paintedBoard{Tokens: make([]string, r.Names)}
 	err := measure.Parallel(r.Names, claimsAtOnce, func(player int) (err error) {
-		painted.Tokens[player], err = r.players.claimName(ctx, player, r.players.token(player))
-		return err
+		stopped := pollUntil(ctx, patience, func() bool { // a Cassandra that has just started may time out
+			painted.Tokens[player], err = r.players.claimName(ctx, player, r.players.token(player))
+			return err == nil
+		})
+		return errors.Join(stopped, err)
 	})
 	if err := errors.Join(err, r.node.StopAll()); err != nil {
 		return nil, err
