@@ -30,6 +30,9 @@ func startDemo(t *testing.T, flags ...string) *server {
 // startAsDemo starts a new server's program as placed demo.
 func (s *server) startAsDemo(t *testing.T, flags ...string) {
 	t.Helper()
+	if *onCluster {
+		t.Skip("the demo has a store of its own")
+	}
 	s.args = []string{"demo"}
 	s.mustStart(t, flags...)
 	printed, err := s.process.AwaitOutput(t.Context(), readyTimeout, `--data-dir '?(.*?)'? (?:verify|cluster status)\n`)

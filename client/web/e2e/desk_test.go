@@ -117,9 +117,13 @@ func TestDeskStamp(t *testing.T) {
 	runScript(t, owner, "desk-stamp.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
 }
 
-// startOwnerAndEdge runs two nodes on one store, without a cooldown.
+// startOwnerAndEdge runs two nodes on one store, without a cooldown. A cluster plays both.
 func startOwnerAndEdge(t *testing.T) (owner, edge *server) {
 	t.Helper()
+	if *onCluster {
+		owner = startServer(t, 0)
+		return owner, owner
+	}
 	remote := testport.Browser.Free(t)
 	owner = startServer(t, 0, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	edge = startServer(t, 0, "--edge-of", remote, "--data-dir", owner.data)

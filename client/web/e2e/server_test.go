@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -22,6 +23,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
 // Timeouts for starting and stopping the server.
@@ -39,8 +41,9 @@ type server struct {
 	data    string
 	log     *testlog.Buffer // the output of all runs
 
-	mu      sync.Mutex           // guards process
+	mu      sync.Mutex           // guards process and cluster
 	process *testprocess.Process // nil while the server is stopped
+	cluster *cluster             // runs in place of the process; nil without the flag -cluster
 }
 
 var binDir string // holds the built binary; TestMain removes it
@@ -52,7 +55,7 @@ func TestMain(m *testing.M) {
 	}
 	binDir = dir
 	code := m.Run()
-	if err := browsers.stop(); err != nil {
+	if err := errors.Join(browsers.stop(), cassandratest.RemoveShared()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
@@ -107,6 +110,9 @@ func (s *server) mustStart(t *testing.T, flags ...string) {
 	listen, admin := testport.Browser.Free(t), testport.Browser.Free(t)
 	s.url, s.admin = "http://"+listen, "http://"+admin
 	s.args = append(s.args, "--listen", listen, "--admin-listen", admin)
+	if *onCluster {
+		s.cluster = newCluster(t, s)
+	}
 	s.restart(t, flags...)
 }
 
@@ -126,6 +132,9 @@ func (s *server) restart(t *testing.T, flags ...string) {
 func (s *server) start(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.cluster != nil {
+		return s.cluster.start(ctx, s.args)
+	}
 	cmd := exec.Command(s.program, s.args...)
 	cmd.Stdout, cmd.Stderr = s.log, s.log
 	process, err := testprocess.Launch(cmd)
@@ -156,6 +165,9 @@ func (s *server) kill() error { return s.end((*testprocess.Process).Kill) }
 func (s *server) end(endProcess func(*testprocess.Process) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.cluster != nil {
+		return s.cluster.end(endProcess)
+	}
 	process := s.process
 	if process == nil {
 		return nil
