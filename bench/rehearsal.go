@@ -35,7 +35,7 @@ type rehearsalCommand struct {
 	Viewers     int           `help:"Websockets that watch the whole board." default:"2000"`
 	Duration    time.Duration `help:"How long people place (default: 5m)."`
 	MemoryMiB   int64         `name:"memory-mib" help:"The memory that the node may use, in MiB." default:"2048"`
-	Parts       []string      `help:"What happens beside the placements, of ${enum} (default: all but film; resize only with several nodes)." enum:"none,newcomers,viewers,groups,rankings,cards,slider,stream,moderator,kill,resize,film"`
+	Parts       []string      `help:"What happens beside the placements, of ${enum} (default: all but film; resize only with several nodes)." enum:"none,newcomers,viewers,groups,rankings,cards,slider,pages,stream,moderator,kill,resize,film"`
 	Board       string        `help:"Keep the painted board in this folder. Later runs start from a copy of it." placeholder:"DIR"`
 	NodeCores   int           `help:"Pin the node to this many cores (default: all). Only on Linux."`
 	NodeProfile string        `help:"Write the node's processor profile to this file, for go tool pprof." placeholder:"FILE"`
@@ -47,7 +47,7 @@ func (c *rehearsalCommand) parts() []string {
 	if c.Parts != nil {
 		return c.Parts
 	}
-	parts := strings.Fields("newcomers viewers groups rankings cards slider stream moderator kill")
+	parts := strings.Fields("newcomers viewers groups rankings cards slider pages stream moderator kill")
 	if c.Nodes > 1 {
 		parts = append(parts, string(rehearsal.Resize))
 	}

@@ -41,10 +41,12 @@ func (r *run) atShare(ctx context.Context, name string, share float64, send func
 	return r.atRate(ctx, max(1, r.Rate*share), 0, func(int, time.Time) {
 		ctx, cancel := context.WithTimeout(ctx, patience)
 		defer cancel()
-		player := r.trolls() + rand.N(r.Players-r.trolls())
-		_ = r.timed(name, func() error { return send(ctx, r.players.signedIn(player)) })
+		_ = r.timed(name, func() error { return send(ctx, r.players.signedIn(r.randomPlayer())) })
 	})
 }
+
+// randomPlayer returns a player whom the moderator does not remove.
+func (r *run) randomPlayer() int { return r.trolls() + rand.N(r.Players-r.trolls()) }
 
 func (r *run) readRankings(ctx context.Context) error {
 	return r.atShare(ctx, "rankings and own ranks", rankingsShare, func(ctx context.Context, api *client.API) error {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/netip"
 	"strings"
@@ -114,31 +113,4 @@ func (p *players) claimName(ctx context.Context, player int, anonymousToken stri
 		return "", fmt.Errorf("choose a name: %s: %w", response.Status, &answer.Problem)
 	}
 	return answer.Token, nil
-}
-
-// get sends a request for which package client has no method, and decodes the JSON of the answer into out.
-// If out is nil, get discards the answer without unpacking it, which leaves more processor time for the node.
-func get(ctx context.Context, api *client.API, path string, out any) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, api.URL+path, nil)
-	if err != nil {
-		return err
-	}
-	if token := api.Token(); token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-	if out == nil {
-		request.Header.Set("Accept-Encoding", "gzip")
-	}
-	response, err := api.HTTPClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	if response.StatusCode == http.StatusOK && out != nil {
-		return json.NewDecoder(response.Body).Decode(out)
-	}
-	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode == http.StatusOK {
-		return err
-	}
-	return fmt.Errorf("%s: %s", request.URL.Path, response.Status)
 }

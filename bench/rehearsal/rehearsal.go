@@ -1,9 +1,9 @@
 // Package rehearsal plays the busiest hour of an event against a node or a cluster, with every feature in use.
 // Begin with Run.
 //
-// It paints a board (board.go), and then lets players place (placements.go) while an audience watches (audience.go) and a moderator
-// works (moderator.go). It kills a node once (kill.go). At the end, it checks every answer against the journals
-// (journals.go). cluster.go has what only a cluster needs.
+// It paints a board (board.go), and then lets players place (placements.go) while an audience watches (audience.go,
+// pages.go) and a moderator works (moderator.go). It kills a node once (kill.go). At the end, it checks every answer
+// against the journals (journals.go). cluster.go has what only a cluster needs.
 //
 // Loss (loss.go) uses the same board and placements to measure the continuous backup.
 package rehearsal
@@ -40,6 +40,7 @@ const (
 	Rankings  Part = "rankings"
 	Cards     Part = "cards"
 	Slider    Part = "slider"
+	Pages     Part = "pages"
 	Stream    Part = "stream"
 	Moderator Part = "moderator"
 	Kill      Part = "kill"
@@ -114,12 +115,17 @@ type run struct {
 	recovered map[string]time.Duration // the longest wait for rankings and for the past, by what was awaited
 }
 
-// Run rehearses the event, and adds figures and checks to the report.
-func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
+func newRun(c Config) *run {
 	r := &run{Config: c, recovered: map[string]time.Duration{}, requests: requestLog{byName: map[string]*requestKind{}}}
 	if !r.has(Newcomers) {
 		r.Newcomers = 0
 	}
+	return r
+}
+
+// Run rehearses the event, and adds figures and checks to the report.
+func Run(ctx context.Context, c Config, report *measure.Report) (err error) {
+	r := newRun(c)
 	if r.Node.Cores > 0 {
 		if err := target.LeaveCores(r.Node.Cores); err != nil {
 			return err
@@ -180,6 +186,10 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.chooseVictim(ctx); err != nil {
 		return err
 	}
+	pages, err := r.preparePages(ctx, groups)
+	if err != nil {
+		return fmt.Errorf("prepare the pages: %w", err)
+	}
 	r.prepareHealth(ctx)
 	if err := r.health.countRequests(ctx, beforePlay, r.node.Nodes()...); err != nil {
 		return err
@@ -187,13 +197,13 @@ func (r *run) play(ctx context.Context) error {
 	r.placements = make([]placement, r.count(r.Rate)+r.count(r.Newcomers))
 	r.start = time.Now().Add(connectAhead)
 
-	if err := r.playParts(ctx, groups); err != nil {
+	if err := r.playParts(ctx, groups, pages); err != nil {
 		return err
 	}
 	return r.health.countRequests(ctx, afterPlay, r.survivors()...)
 }
 
-func (r *run) playParts(ctx context.Context, groups []board.Group) error {
+func (r *run) playParts(ctx context.Context, groups []board.Group, pages pages) error {
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { return r.placeAll(ctx) })
 	parts.Go(func() error { return r.watchHealth(ctx) })
@@ -206,6 +216,7 @@ func (r *run) playParts(ctx context.Context, groups []board.Group) error {
 		Rankings:  r.readRankings,
 		Cards:     r.openCards,
 		Slider:    r.visitHistory,
+		Pages:     func(ctx context.Context) error { return r.usePages(ctx, pages) },
 		Stream:    r.listenToStream,
 		Moderator: r.moderate,
 		Kill:      r.killOnce,
@@ -226,6 +237,12 @@ func (r *run) share(share float64) time.Duration { return time.Duration(share * 
 
 // count returns how often something happens during the rehearsal, at a rate per second.
 func (r *run) count(rate float64) int { return int(rate * r.Duration.Seconds()) }
+
+// atLeastOnce raises a rate per second, so that even a short rehearsal has one occurrence.
+func (r *run) atLeastOnce(rate float64) float64 {
+	const once = 1.01 // count rounds down
+	return max(rate, once/r.Duration.Seconds())
+}
 
 // dueAt returns the time of the nth of the things that happen at a rate per second.
 func (r *run) dueAt(n int, rate float64) time.Time {

@@ -1,7 +1,9 @@
 package rehearsal
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -78,14 +80,14 @@ func (r *run) visitHistory(ctx context.Context) error {
 			}
 		})
 	}
-	return r.atRate(ctx, 1/min(openEvery, r.Duration).Seconds(), 0, func(int, time.Time) { r.openHistory(ctx) })
+	return r.atRate(ctx, r.atLeastOnce(1/openEvery.Seconds()), 0, func(int, time.Time) { r.openHistory(ctx) })
 }
 
 // openHistory does what the page does when a player presses "History". It fetches the slider's span and its stops
 // at once, and then the board of the last stop.
 func (r *run) openHistory(ctx context.Context) {
-	player := rand.N(r.Players)
-	api, path := r.players.signedIn(player), "/api/v1/past/"+r.config.Epoch
+	player := r.randomPlayer()
+	api, getSpan := r.players.signedIn(player), "GET /api/v1/past/"+r.config.Epoch
 	var span struct {
 		LastMs int64 `json:"last_ms"`
 	}
@@ -93,16 +95,17 @@ func (r *run) openHistory(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, patience)
 		defer cancel()
 		begin := time.Now()
+		var answer bytes.Buffer
 		var both errgroup.Group
-		both.Go(func() error { return get(ctx, api, path, &span) })
-		both.Go(func() error { return get(ctx, api, path+"/film?fine=1", nil) })
+		both.Go(func() error { return send(ctx, api, getSpan, &answer) })
+		both.Go(func() error { return send(ctx, api, getSpan+"/film?fine=1", nil) })
 		if err := both.Wait(); err != nil {
 			return err
 		}
 		if took := time.Since(begin); took > stopsWaitMax {
 			return fmt.Errorf("the answers came after %v, when the page has stopped waiting", took)
 		}
-		return nil
+		return json.Unmarshal(answer.Bytes(), &span)
 	})
 	lastStop := time.UnixMilli(span.LastMs + 999).Truncate(time.Second) // may be in the future
 	if span.LastMs == 0 || measure.TimerWait(ctx, lastStop) != nil {
@@ -117,5 +120,5 @@ func (r *run) fetchPast(ctx context.Context, server string, visitor int, atMs in
 	defer cancel()
 	api := r.players.visitor(visitor)
 	api.URL = server
-	return get(ctx, api, fmt.Sprintf("/api/v1/past/%s/board?at_ms=%d", r.config.Epoch, atMs/1000*1000), nil)
+	return send(ctx, api, fmt.Sprintf("GET /api/v1/past/%s/board?at_ms=%d", r.config.Epoch, atMs/1000*1000), nil)
 }
