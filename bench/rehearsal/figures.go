@@ -72,8 +72,10 @@ func (r *run) addFigures(report *measure.Report) {
 			report.AddChecks(measure.Within("p99 of a past board", summary.P99, pastP99Max))
 		}
 		if name == openingRequest {
-			report.Figures["openingP50Ns"] = float64(summary.P50)
 			report.Figures["openingFailures"] = float64(kind.failed.count)
+		}
+		if name == openingRequest && summary.Count > 0 {
+			report.Figures["openingP50Ns"] = float64(summary.P50)
 			report.AddChecks(measure.Within("median of "+openingRequest, summary.P50, openingP50Max))
 		}
 		if name == screenRequest {
