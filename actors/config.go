@@ -58,10 +58,10 @@ type Config struct {
 	PaceAboveViewers int
 	// CachedRows is how many rows of users the node may keep in memory if it owns all shards.
 	CachedRows int
+	// BlockCacheBytes is how much memory a node of a cluster may use for the blocks' commits and snapshots.
+	BlockCacheBytes int
 	// OtherKey says that the node's session key is not the board's. The node then yields to nodes with the right key.
 	OtherKey bool
-	// Memory sizes the caches.
-	Memory memlimit.Limit
 	// Board holds the settings of a new board.
 	Board board.Settings
 	// CrashPoint is called at each of crashpoint.All, so that tests can end the process there. It may be nil.
@@ -80,6 +80,7 @@ func DefaultConfig() Config {
 		SubscriberActors: max(subscribersDefault, runtime.GOMAXPROCS(0)),
 		PaceAboveViewers: feed.PaceAboveViewers,
 		CachedRows:       memlimit.Limit(0).CachedUserRows(),
+		BlockCacheBytes:  int(memlimit.Limit(0).BlockCacheBytes()),
 		Board:            board.DefaultSettings(),
 	}
 }

@@ -62,7 +62,8 @@ func (n *simNode) start() {
 	config := Config{
 		Node: n.node, Store: simStore{mem.NewShared(w.stored), n}, Clock: simClock{n},
 		Logger: slog.New(simLog{slog.DiscardHandler, n}), SubscriberActors: w.scenario.subscribers, PaceAboveViewers: w.scenario.crowd, CrashPoint: func(string) {},
-		CachedRows: []int{1, 2, 1000}[w.seed%3] * board.UserShards, // so that some shards evict rows
+		CachedRows:      []int{1, 2, 1000}[w.seed%3] * board.UserShards, // so that some shards evict rows
+		BlockCacheBytes: []int{2 << 10, 1 << 20}[w.seed/3%2],            // and some nodes evict commits
 	}
 	if w.scenario.nodes > 1 {
 		config.Network = n

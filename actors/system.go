@@ -103,7 +103,7 @@ func newSystem(
 		Subscribers: make(node.SubscriberCounters, config.SubscriberActors),
 	}
 	if n.Self.Shared && n.Role == RolePeer { // only a cluster of equal nodes shares its store, which is Cassandra
-		n.BlockCache = blockcache.New(int(config.Memory.BlockCacheBytes()))
+		n.BlockCache = blockcache.New(config.BlockCacheBytes)
 	}
 	calls := storeio.New(n, config.CrashPoint)
 	r := router.New(n)

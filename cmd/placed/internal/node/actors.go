@@ -54,7 +54,7 @@ func (n *Node) actorsConfig() actors.Config {
 	config.Store, config.Logger, config.Metrics = n.wrappedStore, n.log, n.metrics
 	config.Board, config.Version, config.Commit = n.config.NewBoard, n.config.Version, n.config.Commit
 	config.Roster, _ = n.store.(store.Roster)
-	config.Memory = n.config.Memory
+	config.BlockCacheBytes = int(n.config.Memory.BlockCacheBytes())
 	config.CachedRows = n.config.Memory.CachedUserRows()
 	config.CrashPoint = n.deps.CrashPoint
 	if n.deps.Clock != nil {
