@@ -120,9 +120,10 @@ func (s *Set) scanRows(ctx context.Context, p store.Partition) error {
 }
 
 // readJournal adds the users of the journal's new entries. A starting node reads all entries, because the row of any
-// announced user may have been inserted after the scan.
+// announced user may have been inserted after the scan. A row is inserted only after its announcement is confirmed, so
+// the cheaper read is enough.
 func (s *Set) readJournal(ctx context.Context) error {
-	for entry, err := range s.store.Journal(ctx, store.NamedUsers(), s.version+1) {
+	for entry, err := range store.ConfirmedJournals(s.store).Journal(ctx, store.NamedUsers(), s.version+1) {
 		if err != nil {
 			return err
 		}
