@@ -78,16 +78,20 @@ func (b *block) readTail(ctx context.Context, journals store.Journals) (restarte
 		if storeRefused || b.tailClip.count < b.step {
 			continue
 		}
-		full := segment{Segment: b.tail, Origin: b.tailOrigin}
-		// If this write fails, writeMissingClip tries again.
-		_ = b.files.write(ctx, b.clipFile(len(b.segments), full), b.tailClip.bytes)
-
+		n, full, fullClip := len(b.segments), segment{Segment: b.tail, Origin: b.tailOrigin}, b.tailClip.bytes
 		found, err := b.readNewCheckpoints(ctx)
-		if found || err != nil {
-			return found, err
+		if err != nil {
+			return false, err
 		}
-		stored := b.storeCheckpoint(ctx, full)
-		storeRefused = !stored
+		if !found {
+			storeRefused = !b.storeCheckpoint(ctx, full)
+		}
+		if n < len(b.segments) && b.segments[n] == full { // another process may have ended the segment elsewhere
+			_ = b.files.write(ctx, b.clipFile(n, full), fullClip) // if this fails, writeMissingClip tries again
+		}
+		if found {
+			return true, nil
+		}
 	}
 	return false, nil
 }

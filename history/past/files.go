@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/safefile"
@@ -29,6 +30,8 @@ type files struct {
 	store history.Store
 	dir   string // empty if the node keeps no files
 	epoch uint64
+
+	failure atomic.Pointer[error] // about the last file that was damaged or could not be written. See takeFailure
 }
 
 // fileID identifies a file.
@@ -99,11 +102,22 @@ func (f *files) read(file fileID) (content []byte, ok bool) {
 		return nil, false
 	}
 	stored, err := os.ReadFile(f.path(file))
-	if err != nil || len(stored) < crc32.Size {
+	if err != nil {
 		return nil, false
 	}
-	checksum, content := stored[:crc32.Size], stored[crc32.Size:]
-	return content, bytes.Equal(checksum, f.checksum(file, content))
+	if len(stored) < crc32.Size || !bytes.Equal(stored[:crc32.Size], f.checksum(file, stored[crc32.Size:])) {
+		f.failure.Store(new(fmt.Errorf("read %s: the file is damaged or outdated", f.path(file))))
+		return nil, false
+	}
+	return stored[crc32.Size:], true
+}
+
+// takeFailure returns an error if a file was damaged or could not be written since the last call.
+func (f *files) takeFailure() error {
+	if failure := f.failure.Swap(nil); failure != nil {
+		return *failure
+	}
+	return nil
 }
 
 // writable reports whether the node keeps files, and the disk is not short of space for placements.
@@ -117,10 +131,14 @@ func (f *files) write(ctx context.Context, file fileID, content []byte) error {
 		return nil
 	}
 	path := f.path(file)
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
+	err := os.MkdirAll(filepath.Dir(path), 0o700)
+	if err == nil {
+		unfinished := filepath.Join(filepath.Dir(path), "unfinished")
+		stored := append(f.checksum(file, content), content...)
+		err = safefile.Replace(path, stored, safefile.Options{Temp: unfinished, ReuseTemp: true, Disposable: true})
 	}
-	unfinished := filepath.Join(filepath.Dir(path), "unfinished")
-	stored := append(f.checksum(file, content), content...)
-	return safefile.Replace(path, stored, safefile.Options{Temp: unfinished, ReuseTemp: true, Disposable: true})
+	if err != nil {
+		f.failure.Store(&err)
+	}
+	return err
 }

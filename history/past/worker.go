@@ -29,11 +29,13 @@ const (
 //
 // In a cluster, the node that runs the jobs writes the checkpoints soon after they are due.
 // The others catch up less often, so that they find those checkpoints written. Each node warms up as soon as it starts.
+//
+// A round also fails after a file was damaged or could not be written, so that the operator gets a warning.
 func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	var caughtUpAt time.Time
 	round := func(ctx context.Context) error {
 		if !runsJobs() && p.now().Sub(caughtUpAt) < otherNodesInterval {
-			return nil
+			return p.files.takeFailure()
 		}
 		if p.follows && caughtUpAt.IsZero() {
 			if err := p.warmUp(ctx); err != nil {
@@ -44,7 +46,7 @@ func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 			return err
 		}
 		caughtUpAt = p.now()
-		return nil
+		return p.files.takeFailure()
 	}
 	w := worker.Worker{
 		Name:   "checkpoints",
