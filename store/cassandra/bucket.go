@@ -23,7 +23,7 @@ import (
 // progress is what this process knows about a journal's newest version.
 type progress struct {
 	confirmed uint64 // the highest version known to be committed, from our own commit or a serial read; permits opening the next bucket
-	hint      uint64 // where the search for the head starts: confirmed, or a higher version from a snapshot or a poll; may be wrong
+	hint      uint64 // where the search for the head starts: confirmed, or a snapshot's or poll's version; may be wrong
 }
 
 // recordConfirmed records a version that the journal has certainly reached.
