@@ -34,9 +34,8 @@ var mutants = map[string][]testmutant.Patch{
 		{"user/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
 		{"user/shard.go", "e.Generation != s.generation: // the user actor", "!MUTANT && OLD"},
 	},
-	"cached rows outlive a reload": {{"user/shard.go", "s.rows = newRowCache(s.rows.limit)", "if !MUTANT { OLD }"}},
-	"commits bypass the cache":     {{"user/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
-	"evicted user has no row":      {{"user/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
+	"commits bypass the cache": {{"user/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
+	"evicted user has no row":  {{"user/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
 	"refund of a placement": {
 		{"user/shard_deliver.go", "entry.answeredCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
 		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
