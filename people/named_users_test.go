@@ -26,7 +26,7 @@ type trackingNode struct {
 	gate      feature.Gate
 	olderNode atomic.Bool  // the result of Config.OlderNodeMayRun
 	rowReads  atomic.Int64 // of single rows, other than the hold
-	setCalls  atomic.Int64 // scans, and calls about the journal of named users
+	setCalls  atomic.Int64 // scans, and calls about the journals of named users
 	fault     atomic.Pointer[mem.Script]
 	strangers int
 }
@@ -38,7 +38,7 @@ func openTracking(t *testing.T, data *mem.Data, setUp ...func(*trackingNode)) *t
 		switch {
 		case c.Op == mem.OpRow && c.Partition != level.HoldRow.Partition:
 			n.rowReads.Add(1)
-		case c.Op == mem.OpRows || c.Partition == store.NamedUsers():
+		case c.Op == mem.OpRows || c.Partition.Class == store.ClassNamedUsers:
 			n.setCalls.Add(1)
 		}
 		if fault := n.fault.Load(); fault != nil {
@@ -94,7 +94,7 @@ func (n *trackingNode) serve(d time.Duration, wantReads bool) {
 }
 
 // loadTime is long enough for a node to load the set of a small board.
-const loadTime = 6 * time.Second
+const loadTime = 8 * time.Second
 
 // boardWithOldName returns a board on which an older release, or a restore, has stored the name Old of anon-0.
 func boardWithOldName(t *testing.T) *mem.Data {
@@ -133,8 +133,8 @@ func TestIdleNodeDoesNotFollowNewNames(t *testing.T) {
 		claim(t, a.Service, visitor(1, "Ann"), nil)
 		wantName(t, idle.Service, "anon-1", "Ann")
 		time.Sleep(time.Minute)
-		if calls := idle.setCalls.Load() - before; calls != 1 {
-			t.Errorf("%d calls, want one for the only lookup", calls)
+		if calls := idle.setCalls.Load() - before; calls != store.NamedUsersJournals {
+			t.Errorf("%d calls, want one round for the only lookup", calls)
 		}
 	})
 }
@@ -145,16 +145,16 @@ func TestNodeReadsRowsWhileItCannotFollowNewNames(t *testing.T) {
 		data := boardWithOldName(t)
 		a, b := openTracking(t, data), openTracking(t, data)
 		b.serve(loadTime, false)
-		b.refuse(func(c mem.Call) bool { return c.Partition == store.NamedUsers() })
+		b.refuse(func(c mem.Call) bool { return c.Partition.Class == store.ClassNamedUsers })
 		claim(t, a.Service, visitor(1, "Ann"), nil)
 		b.serve(named.TrustedFor, true)
 		wantName(t, b.Service, "anon-1", "Ann")
 
 		b.fault.Store(nil)
 		b.serve(named.UpdateEvery, false)
-		if _, err := store.Append(t.Context(), mem.NewShared(data), store.NamedUsers(), 2, []byte("bad")); err != nil {
-			t.Fatal(err)
-		}
+		damaged := store.NamedUsers(0)
+		_, err := store.Append(t.Context(), mem.NewShared(data), damaged, data.Head(damaged).Version+1, []byte("bad"))
+		must(t, err)
 		b.serve(named.TrustedFor, true)
 	})
 }
@@ -176,7 +176,7 @@ func TestClaimFailsWithoutItsAnnouncement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		data := boardWithOldName(t)
 		n := openTracking(t, data)
-		n.refuse(func(c mem.Call) bool { return c.Op == mem.OpCommit && c.Partition == store.NamedUsers() })
+		n.refuse(func(c mem.Call) bool { return c.Op == mem.OpCommit && c.Partition.Class == store.ClassNamedUsers })
 		claim(t, n.Service, visitor(1, "Ann"), store.ErrBusy)
 		wantName(t, openInMode(t, data, "open"), "anon-1", "anon-1")
 		n.fault.Store(nil)
@@ -184,7 +184,7 @@ func TestClaimFailsWithoutItsAnnouncement(t *testing.T) {
 	})
 }
 
-// Three nodes compete for the journal, while the store loses answers and applies commits late.
+// Three nodes announce at once, while the store loses answers and applies commits late.
 func TestCrowdOfNewcomersSharesAnnouncements(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const newcomers = 600
@@ -215,8 +215,33 @@ func TestCrowdOfNewcomersSharesAnnouncements(t *testing.T) {
 		for i := 1; i <= newcomers; i++ {
 			wantName(t, watcher.Service, visitor(i, "").User, board.Name(nameOf(i)))
 		}
-		if entries := data.Head(store.NamedUsers()).Version; entries > newcomers/2 {
+		var entries uint64
+		for n := range store.NamedUsersJournals {
+			entries += data.Head(store.NamedUsers(n)).Version
+		}
+		if entries > newcomers/2 {
 			t.Errorf("%d newcomers took %d entries", newcomers, entries)
+		}
+	})
+}
+
+// On Cassandra, nodes that share a partition make each other's claims time out.
+func TestEachNodeFindsAJournalOfItsOwn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data := boardWithOldName(t)
+		var nodes []*trackingNode
+		for range store.NamedUsersJournals {
+			nodes = append(nodes, openTracking(t, data))
+		}
+		time.Sleep(loadTime)
+		for round := range 20 {
+			for i, n := range nodes {
+				before, newcomer := n.setCalls.Load(), 1+round*len(nodes)+i
+				claim(t, n.Service, visitor(newcomer, board.UserID(fmt.Sprint("player ", newcomer))), nil)
+				if calls := n.setCalls.Load() - before; round >= 10 && calls != 1 {
+					t.Fatalf("in round %d, an announcement takes %d calls", round, calls)
+				}
+			}
 		}
 	})
 }

@@ -17,8 +17,10 @@ func (p Partition) Valid() bool {
 		return p.Index < board.Shards
 	case ClassBlock, ClassCheckpoints:
 		return board.BlockID(p.Index).Valid()
-	case ClassSettings, ClassPeople, ClassBanIndex, ClassEvents, ClassGroups, ClassNamedUsers:
+	case ClassSettings, ClassPeople, ClassBanIndex, ClassEvents, ClassGroups:
 		return p.Index == 0
+	case ClassNamedUsers:
+		return p.Index < NamedUsersJournals
 	case ClassClaims:
 		return p == Claims(uint8(p.Index-claimsFirst))
 	}

@@ -37,14 +37,14 @@ const (
 	ClassEvents      Class = 8 // a journal of all blocks' placements in one order, derived from the blocks' journals
 	ClassGroups      Class = 9 // a journal of groups, their templates and their followers
 
-	// ClassNamedUsers is a journal of the users who are about to get a name. Only running nodes need it, so copies omit it.
+	// ClassNamedUsers has journals of the users who are about to get a name. Copies of a board omit them.
 	ClassNamedUsers Class = 10
 )
 
 // Partition identifies a part of the store with a version of its own, which only conditional commits change.
 type Partition struct {
 	Class Class
-	Index uint16 // shard 0..64, board.BlockID, claims 256..511, or 0
+	Index uint16 // shard 0..64, board.BlockID, claims 256..511, named users 0..3, or 0
 }
 
 // Shard returns the partition of a shard.
@@ -77,8 +77,11 @@ func Events() Partition { return Partition{Class: ClassEvents} }
 // Groups returns the partition of package people/groups.
 func Groups() Partition { return Partition{Class: ClassGroups} }
 
-// NamedUsers returns the partition of package people/internal/named.
-func NamedUsers() Partition { return Partition{Class: ClassNamedUsers} }
+// NamedUsersJournals is how many partitions ClassNamedUsers has.
+const NamedUsersJournals = 4
+
+// NamedUsers returns one of the partitions of package people/internal/named.
+func NamedUsers(n int) Partition { return Partition{ClassNamedUsers, uint16(n)} }
 
 // String returns the partition's name, as "shard/17".
 func (p Partition) String() string {
@@ -100,7 +103,7 @@ func (p Partition) String() string {
 	case ClassGroups:
 		return "groups"
 	case ClassNamedUsers:
-		return "named-users"
+		return fmt.Sprintf("named-users/%d", p.Index)
 	case ClassClaims:
 		return fmt.Sprintf("claims/%d", int(p.Index)-claimsFirst)
 	}

@@ -95,7 +95,7 @@ func TestCopyHasEveryClass(t *testing.T) {
 	}
 	for _, p := range partitionOfEachClass() {
 		want := stored(t, from, p)
-		if p == store.Events() || p == store.NamedUsers() { // nodes start these anew
+		if p.Class == store.ClassEvents || p.Class == store.ClassNamedUsers { // nodes start these anew
 			want = nil
 		}
 		if got := stored(t, to, p); !reflect.DeepEqual(got, want) {

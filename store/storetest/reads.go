@@ -149,7 +149,7 @@ func testOtherJournals(t *testing.T, o Opener) {
 	s := open(t, o)
 	for _, p := range []store.Partition{
 		store.Settings(), store.People(), store.BanIndex(), store.Checkpoints(0), store.Events(), store.Groups(),
-		store.NamedUsers(),
+		store.NamedUsers(0), store.NamedUsers(1),
 	} {
 		for v := uint64(1); v <= 3; v++ {
 			mustApply(t, s, &store.Commit{Partition: p, Head: store.Head{Version: v, Attempt: v}, Rows: []store.Row{{Value: journalValue(v, v)}}})

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"sync"
 
@@ -13,24 +14,36 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// hashBytes is the size of a hash in the journal. An entry is a list of hashes, each big-endian.
+// hashBytes is the size of a hash in a journal. An entry is a list of hashes, each big-endian.
 const hashBytes = 8
 
-// announcer appends to the journal. All nodes compete for its next version, so a node writes one entry at a time.
-// That entry has the users of all callers who wait. Package gate limits their number.
+// announcer appends one entry at a time. That entry has the users of all callers who wait. Package gate limits their
+// number.
+//
+// Cassandra is slow if several nodes write to one partition. So an announcer that meets another node in its journal
+// moves on to the next journal. Up to store.NamedUsersJournals nodes soon have one each.
 type announcer struct {
 	store store.Store
 	turn  chan struct{} // a lock, with capacity 1. Its holder writes
+
+	// Only the holder of turn uses these two.
+	journal int    // the index of the journal to write to
+	next    uint64 // the version that its next entry should get; 0 if unknown
 
 	mu      sync.Mutex     // guards waiting
 	waiting map[*hash]bool // the callers whose user is not stored yet. Pointers tell two calls for one user apart
 }
 
 func newAnnouncer(st store.Store) *announcer {
-	return &announcer{store: st, turn: make(chan struct{}, 1), waiting: map[*hash]bool{}}
+	return &announcer{
+		store:   st,
+		turn:    make(chan struct{}, 1),
+		journal: rand.IntN(store.NamedUsersJournals),
+		waiting: map[*hash]bool{},
+	}
 }
 
-// announce returns nil once the journal has the hash.
+// announce returns nil once a journal has the hash.
 func (a *announcer) announce(ctx context.Context, h hash) error {
 	own := &h
 	a.enqueue(own)
@@ -52,19 +65,32 @@ func (a *announcer) announce(ctx context.Context, h hash) error {
 	return nil
 }
 
-// appendEntry retries until the journal has the entry, or ctx ends. A retry may store it twice, which does no harm.
+// appendEntry retries until a journal has the entry, or ctx ends. A retry may store it twice, which does no harm.
 func (a *announcer) appendEntry(ctx context.Context, entry []byte) error {
 	var backoff journal.Backoff
 	for {
-		head, err := a.store.Head(ctx, store.NamedUsers())
-		if err != nil {
-			return err
+		partition := store.NamedUsers(a.journal)
+		if a.next == 0 {
+			head, err := a.store.Head(ctx, partition)
+			if err != nil {
+				return err
+			}
+			a.next = head.Version + 1
 		}
-		applied, err := store.Append(ctx, a.store, store.NamedUsers(), head.Version+1, entry)
-		if errors.Is(err, store.ErrUnknown) {
-			err = backoff.Sleep(ctx)
+		applied, err := store.Append(ctx, a.store, partition, a.next, entry)
+		if applied {
+			a.next++
+			return nil
 		}
-		if applied || err != nil {
+		a.next = 0
+		switch {
+		case err == nil: // another node has taken the version
+			a.journal = (a.journal + 1) % store.NamedUsersJournals
+		case errors.Is(err, store.ErrUnknown):
+			if err := backoff.Sleep(ctx); err != nil {
+				return err
+			}
+		default:
 			return err
 		}
 	}

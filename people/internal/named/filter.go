@@ -15,7 +15,7 @@ const (
 	bitsPerUser = 4
 )
 
-// hash stands for a user. The journal stores it instead of the ID, which may be a name.
+// hash stands for a user. The journals store it instead of the ID, which may be a name.
 type hash uint64
 
 func hashOf(user board.UserID) hash {

@@ -3,10 +3,10 @@
 //
 // The set may have too many users, which only costs reads. It has two sources:
 //
-//   - A node announces each user in the journal store.NamedUsers, before it inserts their row. The others follow that
-//     journal. A crash between the two writes only leaves one user too many.
+//   - A node announces each user in a journal of store.NamedUsers, before it inserts their row. The others follow
+//     those journals. A crash between the two writes only leaves one user too many.
 //   - Each node scans the rows once after its start. That finds the rows which nobody has announced: those of older
-//     releases, and those that a restore has copied. So backups need not have the journal.
+//     releases, and those that a restore has copied. So backups need not have the journals.
 //
 // Begin with Set.MayHaveRow, then read Set.Update and Set.Announce.
 package named
@@ -27,12 +27,12 @@ import (
 
 const (
 	// UpdateEvery is how often to call Set.Update. A new name usually takes that long at most to show on other nodes.
-	UpdateEvery = time.Second
-	// TrustedFor is how long a set answers after it has read the journal. Then every user may have a row again.
+	UpdateEvery = 2 * time.Second
+	// TrustedFor is how long a set answers after it has read the journals. Then every user may have a row again.
 	TrustedFor = 5 * time.Second
 
 	// Update pauses for pagePause after each pageItems rows or entries, which are one request to Cassandra.
-	// So a starting node adds at most 100 requests a second.
+	// So a starting node scans at most 100 pages a second, and reads each journal no faster.
 	pageItems = 256
 	pagePause = 10 * time.Millisecond
 )
@@ -45,8 +45,8 @@ type Set struct {
 	asked     atomic.Bool // MayHaveRow was called since the last Update
 
 	// Only Update uses these two.
-	scanned int    // how many partitions of rows are in the filter
-	version uint64 // of the journal's last entry that is in the filter
+	scanned  int                              // how many partitions of rows are in the filter
+	versions [store.NamedUsersJournals]uint64 // of each journal's last entry that is in the filter
 
 	mu           sync.RWMutex // guards the fields below
 	filter       *filter
@@ -93,7 +93,8 @@ func (s *Set) Update(ctx context.Context) error {
 		return nil
 	}
 	began := time.Now()
-	if err := s.readJournal(ctx); err != nil {
+	err := worker.InParallel(len(s.versions), len(s.versions), func(n int) error { return s.readJournal(ctx, n) })
+	if err != nil {
 		return fmt.Errorf("people: read the new names: %w", err)
 	}
 	s.trustUntil(began.Add(TrustedFor))
@@ -119,21 +120,21 @@ func (s *Set) scanRows(ctx context.Context, p store.Partition) error {
 	return nil
 }
 
-// readJournal adds the users of the journal's new entries. A starting node reads all entries, because the row of any
+// readJournal adds the users of a journal's new entries. A starting node reads all entries, because the row of any
 // announced user may have been inserted after the scan. A row is inserted only after its announcement is confirmed, so
 // the cheaper read is enough.
-func (s *Set) readJournal(ctx context.Context) error {
-	for entry, err := range store.ConfirmedJournals(s.store).Journal(ctx, store.NamedUsers(), s.version+1) {
+func (s *Set) readJournal(ctx context.Context, n int) error {
+	for entry, err := range store.ConfirmedJournals(s.store).Journal(ctx, store.NamedUsers(n), s.versions[n]+1) {
 		if err != nil {
 			return err
 		}
 		hashes, err := decodeEntry(entry.Value)
 		if err != nil {
-			return fmt.Errorf("entry %d: %w", entry.Version, err)
+			return fmt.Errorf("%v, entry %d: %w", store.NamedUsers(n), entry.Version, err)
 		}
 		s.add(hashes...)
-		s.version = entry.Version
-		if s.version%pageItems == 0 && !worker.Sleep(ctx, pagePause) {
+		s.versions[n] = entry.Version
+		if entry.Version%pageItems == 0 && !worker.Sleep(ctx, pagePause) {
 			return ctx.Err()
 		}
 	}
