@@ -157,7 +157,7 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 		return err == nil
 	})
 	if first.status().Store == "cassandra" {
-		eventually(tr.t, waitTimeout, "the level to rise", func() bool { return upgradeOf(first).Level == 5 })
+		eventually(tr.t, waitTimeout, "the level to rise", func() bool { return first.status().Upgrade.Level == 5 })
 	}
 	last.stop()
 	last.binary = previous
