@@ -26,6 +26,24 @@ func (g guarded) ConfirmedRow(ctx context.Context, p Partition, key string) ([]b
 	return Confirmed(g.Store).Row(ctx, p, key)
 }
 
+// ConfirmedRows implements BatchReader, for the same reason.
+func (g guarded) ConfirmedRows(ctx context.Context, p Partition, keys []string) (map[string][]byte, error) {
+	if reader, ok := g.Store.(BatchReader); ok {
+		return reader.ConfirmedRows(ctx, p, keys)
+	}
+	values := map[string][]byte{}
+	for _, key := range keys {
+		value, err := ClaimKey{Partition: p, Key: key}.ReadConfirmed(ctx, g.Store)
+		if err != nil {
+			return nil, err
+		}
+		if value != nil {
+			values[key] = value
+		}
+	}
+	return values, nil
+}
+
 // ConfirmedJournal implements ConfirmedJournalReader, for the same reason.
 func (g guarded) ConfirmedJournal(ctx context.Context, p Partition, from uint64) iter.Seq2[JournalEntry, error] {
 	return ConfirmedJournals(g.Store).Journal(ctx, p, from)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"net/netip"
+	"slices"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -22,8 +23,9 @@ const (
 	signInsMax = 1 << 16
 	// cachedPlayersDefault is the default of Config.CachedPlayers.
 	cachedPlayersDefault = 1 << 17
-	// readsAtOnce is how many records one request reads at once.
-	readsAtOnce = 32
+	// AddNetworks makes up to readsAtOnce reads at once, each of up to recordsPerRead records.
+	readsAtOnce    = 32
+	recordsPerRead = 64
 	// newcomerMs is how long after their arrival a user is expected to have no record.
 	// It is then inserted without a read.
 	newcomerMs = 10 * 60 * 1000
@@ -155,19 +157,39 @@ func Erase(ctx context.Context, st store.Store, user board.UserID) error {
 // AddNetworks sets Network, Proxy and ArrivedMs of the painters who have a record. It finds them by their ID.
 // After an error, some are still unset.
 func (s *Service) AddNetworks(ctx context.Context, painters []*board.Painter) error {
+	byPartition := map[store.Partition][]*board.Painter{}
+	for _, painter := range painters {
+		partition := recordRow(painter.ID).Partition
+		byPartition[partition] = append(byPartition[partition], painter)
+	}
 	readers, ctx := errgroup.WithContext(ctx)
 	readers.SetLimit(readsAtOnce)
-	for _, painter := range painters {
-		readers.Go(func() error {
-			if err := ctx.Err(); err != nil { // spare a store that has just failed
-				return err
-			}
-			r, _, err := recordRow(painter.ID).read(ctx, s.cfg.Store)
-			painter.Network = r.Network
-			painter.Proxy = r.Proxy
-			painter.ArrivedMs = r.ArrivedMs
-			return err
-		})
+	for partition, all := range byPartition {
+		for batch := range slices.Chunk(all, recordsPerRead) {
+			readers.Go(func() error { return s.addNetworksOf(ctx, partition, batch) })
+		}
 	}
 	return readers.Wait()
+}
+
+// addNetworksOf is AddNetworks for painters whose records share a partition. That takes Cassandra one request.
+func (s *Service) addNetworksOf(ctx context.Context, partition store.Partition, painters []*board.Painter) error {
+	if err := ctx.Err(); err != nil { // spare a store that has just failed
+		return err
+	}
+	var keys []string
+	for _, painter := range painters {
+		keys = append(keys, recordRow(painter.ID).Key)
+	}
+	rows := store.Prefetch(ctx, s.cfg.Store, partition, keys)
+	for _, painter := range painters {
+		r, _, err := recordRow(painter.ID).read(ctx, rows)
+		if err != nil {
+			return err
+		}
+		painter.Network = r.Network
+		painter.Proxy = r.Proxy
+		painter.ArrivedMs = r.ArrivedMs
+	}
+	return nil
 }

@@ -15,7 +15,7 @@ import (
 type row[T state | record] store.ClaimKey
 
 // read returns the row's value and its bytes.
-func (r row[T]) read(ctx context.Context, st store.Store) (value T, stored []byte, err error) {
+func (r row[T]) read(ctx context.Context, st store.RowReader) (value T, stored []byte, err error) {
 	stored, err = store.ClaimKey(r).Read(ctx, st)
 	if err != nil {
 		return value, nil, fmt.Errorf("networks: read: %w", err)
