@@ -108,7 +108,8 @@ func (f *Feed) body() PublishedBody {
 		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
 	}
 	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return cmp.Compare(x.Chunk, y.Chunk) })
-	return PublishedBody{Tick: f.frameNumber, Body: wire.AppendBoard(nil, &b)}
+	buffer := make([]byte, 0, wire.BoardBytes(len(b.Chunks), b.ColourWidth))
+	return PublishedBody{Tick: f.frameNumber, Body: wire.AppendBoard(buffer, &b)}
 }
 
 // latestImages returns the latestImage of each chunk with placements that overlaps an area.
