@@ -74,7 +74,8 @@ func (r Reader) publicRows(ctx context.Context, from uint64) ([][]board.HistoryI
 
 // readRows returns the placements of some rows, and the total number of these placements.
 func (r Reader) readRows(ctx context.Context, from uint64) (rows [][]board.Placement, count int, err error) {
-	for row, err := range eventRows(ctx, r.Store, from) {
+	// Listeners poll, so they get a row that is not confirmed yet a moment later.
+	for row, err := range eventRows(ctx, store.ConfirmedJournals(r.Store), from) {
 		if err != nil {
 			return nil, 0, err
 		}
