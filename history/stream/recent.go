@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 )
@@ -21,6 +22,8 @@ const (
 	rowsPerSecondMax = 3
 	// recentRowsMax is how far back Recent begins in the event journal.
 	recentRowsMax = recentMinutes * 60 * rowsPerSecondMax
+	// searchedRowsMin is how many unread rows are worth a search for the first recent one.
+	searchedRowsMin = 64
 )
 
 // Recent keeps the placements of the last minutes, on the whole board. It takes them from the event journal.
@@ -51,7 +54,7 @@ func (r *Recent) Read(ctx context.Context, nowMs int64) (board.RecentChanges, er
 	defer r.mu.Unlock()
 	eventStartMs := store.EventStartMs(rule.Jobs(), nowMs)
 	sinceMs := max(nowMs-board.RecentMs, eventStartMs)
-	if err := r.catchUp(ctx, sinceMs); err != nil {
+	if err := r.catchUp(ctx, nowMs, sinceMs); err != nil {
 		return board.RecentChanges{}, fmt.Errorf("history: recent placements: %w", err)
 	}
 	r.changes = slices.DeleteFunc(r.changes, func(c board.TileChange) bool { return c.AtMs < sinceMs })
@@ -87,13 +90,16 @@ func (r *Recent) countPerMinute(nowMs int64) []int {
 }
 
 // catchUp reads the new rows. After an error, the next call continues.
-func (r *Recent) catchUp(ctx context.Context, sinceMs int64) error {
+func (r *Recent) catchUp(ctx context.Context, nowMs, sinceMs int64) error {
 	head, err := r.store.Head(ctx, store.Events())
 	if err != nil || head.Version < r.next {
 		return err
 	}
 	if head.Version-r.next > recentRowsMax {
 		r.next = head.Version - recentRowsMax
+	}
+	if err := r.skipOldRows(ctx, head.Version, nowMs-recentMinutes*60_000-journal.LateMsMax); err != nil {
+		return err
 	}
 	for row, err := range eventRows(ctx, store.UpTo(r.store, head.Version), r.next) {
 		if err != nil {
@@ -102,6 +108,28 @@ func (r *Recent) catchUp(ctx context.Context, sinceMs int64) error {
 		r.add(row.Placements, sinceMs)
 		r.next++
 		worker.Yield()
+	}
+	return nil
+}
+
+// skipOldRows advances next by a binary search, over rows up to last whose placements are all earlier than a time.
+// It stops when few rows are left.
+func (r *Recent) skipOldRows(ctx context.Context, last uint64, atMs int64) error {
+	isLater := func(p board.Placement) bool { return p.AtMs >= atMs }
+	for last-r.next > searchedRowsMin {
+		middle := r.next + (last-r.next)/2
+		isOld := false // a row of a table has no time, and does not count as old
+		for row, err := range eventRows(ctx, store.UpTo(r.store, middle), middle) {
+			if err != nil {
+				return err
+			}
+			isOld = len(row.Placements) > 0 && !slices.ContainsFunc(row.Placements, isLater)
+		}
+		if isOld {
+			r.next = middle + 1
+		} else {
+			last = middle
+		}
 	}
 	return nil
 }
