@@ -75,6 +75,9 @@ type Services struct {
 	Delays     *RegionDelays
 	Traffic    *Traffic
 
+	// ConnectedElsewhere reports whether a user has a session on another node or edge. It is nil for a single node.
+	ConnectedElsewhere func(context.Context, board.UserID) bool
+
 	// Workers runs their background work. Close also stops the workers that callers add.
 	Workers *worker.Group
 
@@ -127,6 +130,7 @@ func Open(ctx context.Context, cfg Config) (*Services, error) {
 	s.Workers.Start(s.Traffic.worker())
 	s.Moderation = s.newModeration(&cfg)
 	s.Workers.Start(s.Moderation.Worker())
+	s.ConnectedElsewhere = connectedElsewhere(&cfg)
 	s.refreshers = s.newRefreshers(&cfg)
 	return s, nil
 }

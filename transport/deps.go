@@ -114,6 +114,8 @@ type Deps struct {
 	DrainMember func(ctx context.Context, address string) error
 	// Traffic returns the last minutes of all nodes' answers to placements, oldest first.
 	Traffic func() []traffic.Sample
+	// ConnectedElsewhere reports whether a user has a session on another node.
+	ConnectedElsewhere func(context.Context, board.UserID) bool
 	// AddDelays fills in the waiting times and refusals of regions.
 	AddDelays func(context.Context, []board.RegionReport)
 	// Warnings returns this node's warnings, apart from those of the server itself.

@@ -354,3 +354,18 @@ func TestReportsAreLimitedOnAllNodesTogether(t *testing.T) {
 		t.Errorf("the statuses and their counts are %v, want five times 202, and else 429", count)
 	}
 }
+
+// Only the node with their session knows a player who has not placed. The staff's request may reach any node.
+func TestStaffFindAPlayerWhoIsConnectedElsewhere(t *testing.T) {
+	nodes := startDeskNodes(t, 2)
+	session, err := client.Dial(t.Context(), nodes[0].url, client.Options{Anonymous: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer session.Close()
+	ban := func(user board.UserID) reply {
+		return nodes[1].operator.send("POST", adminPath+"/bans", fmt.Sprintf(`{"user":%q,"why":"a test"}`, user))
+	}
+	ban("anon-aaaaaaaaaaaaaaaa").want(http.StatusConflict)
+	ban(session.User()).want(http.StatusOK)
+}

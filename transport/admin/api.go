@@ -67,6 +67,8 @@ type Deps struct {
 	CatchUp func(*http.Request) context.Context
 	// Status is Operations.Status with the server's sessions and warnings.
 	Status func(context.Context) board.Status
+	// ConnectedElsewhere reports whether a user has a session on another node. It is optional.
+	ConnectedElsewhere func(context.Context, board.UserID) bool
 	// AddDelays fills in the waiting times of regions. It is optional.
 	AddDelays func(context.Context, []board.RegionReport)
 	// Drain asks the process to drain and exit, and must not block. It is optional.
@@ -102,7 +104,7 @@ type API struct {
 
 // New returns the API of a node.
 func New(deps Deps) *API {
-	users := &staff.UserFinder{Registry: deps.Registry, Users: deps.Operations}
+	users := &staff.UserFinder{Registry: deps.Registry, Users: deps.Operations, ConnectedElsewhere: deps.ConnectedElsewhere}
 	pictures := &staff.PictureGate{Memory: deps.Memory, Log: deps.Log}
 	guard := &deskGuard{identifier: deps.Auth.Identifier, registry: deps.Registry}
 	return &API{

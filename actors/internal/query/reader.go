@@ -60,6 +60,9 @@ func (r *Reader) Epoch() uint64 { return r.node.Meta.Epoch }
 // CreatedMs returns when the board was created or reset, in Unix milliseconds. A restore keeps that time.
 func (r *Reader) CreatedMs() int64 { return r.node.Meta.CreatedAtMs }
 
+// Connected reports whether a user has a session on this node.
+func (r *Reader) Connected(user board.UserID) bool { return r.node.Online.Has(user) }
+
 // Online returns how many people are connected to all nodes.
 func (r *Reader) Online() int { return r.peers.Online() }
 

@@ -48,7 +48,7 @@ func (n *Node) serverDeps() transport.Deps {
 
 		Names: services.People, Networks: services.Networks, Groups: services.Groups, Moderation: services.Moderation,
 		Past: services.Past, Rankings: services.Rankings, Archive: services.Archive, Workers: services.Workers,
-		Captchas: services.Captchas, CatchUp: services.CatchUp,
+		Captchas: services.Captchas, CatchUp: services.CatchUp, ConnectedElsewhere: services.ConnectedElsewhere,
 
 		Maintenance: n, ParsePalette: parse.Palette, ParseNames: parse.PastedNames, LegacyAPI: n.legacyAPI,
 		Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.config.Memory),

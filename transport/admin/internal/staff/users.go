@@ -27,6 +27,8 @@ type Users interface {
 type UserFinder struct {
 	Registry *people.Service
 	Users    Users
+	// ConnectedElsewhere reports whether a user has a session on another node. It is optional.
+	ConnectedElsewhere func(context.Context, board.UserID) bool
 }
 
 // Match is the result of looking up one name.
@@ -42,6 +44,9 @@ func (f *UserFinder) Resolve(ctx context.Context, text string) (board.UserID, er
 	match, err := f.lookUpTyped(ctx, text)
 	if err != nil || match.Known {
 		return match.User, err
+	}
+	if match.User != "" && f.ConnectedElsewhere != nil && f.ConnectedElsewhere(ctx, match.User) {
+		return match.User, nil
 	}
 	return f.Guess(ctx, match.Name)
 }
