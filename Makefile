@@ -194,15 +194,18 @@ fuzz: ## run every fuzz target on FUZZTIME (2000000x) inputs, guided by coverage
 sim: ## the simulation over PLACED_SIM_SEEDS (10000) seeds
 	.ci/sim
 
+# Idle threads of Cassandra sleep for a few microseconds at a time. The manual's timer slack of 1 ms wakes them less often.
+with_timer_slack = if [ -w /proc/self/timerslack_ns ]; then echo 1000000 >/proc/self/timerslack_ns; fi;
+
 .PHONY: cassandra
 cassandra: ## run a real Cassandra on 127.0.0.1:9042 until Ctrl-C; its data stays in .cache/cassandra
 	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
-	@exec bin/cassandra -dir .cache/cassandra -port 9042
+	@$(with_timer_slack) exec bin/cassandra -dir .cache/cassandra -port 9042
 
 .PHONY: cassandra-3
 cassandra-3: ## run three Cassandra nodes on 127.0.0.1, .2 and .3, port 9042, until Ctrl-C; their data stays in .cache/cassandra-3
 	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
-	@exec bin/cassandra -ring -dir .cache/cassandra-3 -port 9042
+	@$(with_timer_slack) exec bin/cassandra -ring -dir .cache/cassandra-3 -port 9042
 
 .PHONY: cluster
 cluster: build ## the demo of a cluster on a real Cassandra until Ctrl-C; CLUSTER='--nodes 5 ...' for flags of the demo
