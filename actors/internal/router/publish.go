@@ -152,10 +152,10 @@ func (r *Router) cacheCommits(commits ...store.BlockEntry) {
 // cache knows where the journals end, even if it has missed their commits.
 func (r *Router) ToFeed(message feed.Message) {
 	if cache := r.node.BlockCache; cache != nil {
-		switch m := message.(type) {
-		case feed.PlacementsPublished:
+		if m, ok := message.(feed.PlacementsPublished); ok {
 			cache.See(m.Block, m.Version)
-		case feed.BlockImages:
+		}
+		if m, ok := message.(feed.BlockImages); ok {
 			cache.See(m.Block, m.Version)
 		}
 	}
