@@ -19,7 +19,10 @@ func newTestMux() *Mux {
 }
 
 func as(caller Caller) Mount {
-	return Mount{Identify: func(http.ResponseWriter, *http.Request, Role) (Caller, error) { return caller, nil }}
+	return Mount{
+		Identify: func(http.ResponseWriter, *http.Request, Role) (Caller, error) { return caller, nil },
+		CatchUp:  (*http.Request).Context,
+	}
 }
 
 // A mount that forgets to check the role, or returns an empty caller, must not let anybody in.
