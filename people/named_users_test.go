@@ -96,10 +96,17 @@ func (n *trackingNode) serve(d time.Duration, wantReads bool) {
 // loadTime is long enough for a node to load the set of a small board.
 const loadTime = 8 * time.Second
 
-// boardWithOldName returns a board on which an older release, or a restore, has stored the name Old of anon-0.
-func boardWithOldName(t *testing.T) *mem.Data {
+// boardOfOlderRelease returns a board on which an older release has stored the name Old of anon-0.
+func boardOfOlderRelease(t *testing.T) *mem.Data {
 	data := mem.NewData()
 	claim(t, openInMode(t, data, "open"), visitor(0, "Old"), nil)
+	return data
+}
+
+// boardWithOldName is like boardOfOlderRelease, but the board's level has risen since.
+func boardWithOldName(t *testing.T) *mem.Data {
+	data := boardOfOlderRelease(t)
+	must(t, openInMode(t, data, "open").Level.UseFeature(t.Context(), feature.NamedUsers))
 	return data
 }
 
@@ -270,14 +277,16 @@ func TestNamedUsersWaitForOlderReleases(t *testing.T) {
 	for name, obstacle := range obstacles {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				data := boardWithOldName(t)
+				data := boardOfOlderRelease(t)
 				n := openTracking(t, data, func(n *trackingNode) { obstacle.begin(n, data) })
+				claim(t, n.Service, visitor(2, "Bob"), nil)
 				n.serve(loadTime, true)
 				claim(t, openInMode(t, data, "open"), visitor(1, "Ann"), nil)
 				if got := n.Level.Current(); got != feature.NameRows.Level {
 					t.Errorf("the level has risen to %d", got)
 				}
 				obstacle.end(n, data)
+				claim(t, n.Service, visitor(3, "Cem"), nil)
 				n.serve(loadTime, false)
 				wantName(t, n.Service, "anon-1", "Ann")
 				if got := n.Level.Current(); got != feature.NamedUsers.Level {
@@ -286,6 +295,17 @@ func TestNamedUsersWaitForOlderReleases(t *testing.T) {
 			})
 		})
 	}
+}
+
+// An operator who only tries the new release must be able to go back.
+func TestOpeningABoardKeepsItsLevel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := openTracking(t, boardOfOlderRelease(t))
+		n.serve(loadTime, true)
+		if got := n.Level.Current(); got != feature.NameRows.Level {
+			t.Errorf("the level has risen to %d", got)
+		}
+	})
 }
 
 func TestBoardWithoutNamesKeepsItsLevel(t *testing.T) {

@@ -37,7 +37,7 @@ type Config struct {
 	// Beyond that, it evicts the least recently used.
 	CachedRows int
 	// TrackNamedUsers makes the node keep the set of users who may have a row, and so saves the reads for all others.
-	// It raises the board's level. All nodes that serve a board must agree on it.
+	// A new name then raises the board's level. All nodes that serve a board must agree on it.
 	TrackNamedUsers bool
 	// OlderNodeMayRun reports whether an older release may be using the store, even if Gate does not know that node.
 	// Only TrackNamedUsers needs it.
@@ -193,11 +193,14 @@ func (s *Service) poll(ctx context.Context) error {
 	return s.Level.ReadHold(ctx)
 }
 
-// updateNamedUsers keeps the set of named users up to date. Older releases announce no users, so it first raises the
-// board's level, which keeps them out. Nobody has asked for that step, so it waits rather than stop an older node.
+// updateNamedUsers keeps the set of named users up to date. Older releases announce no users, so the set needs a level
+// that keeps them out. A new name raises the board to that level, unless an older node may run. Merely opening a board
+// does not, so the operator can still go back.
 func (s *Service) updateNamedUsers(ctx context.Context) error {
+	hasNewName := s.named.TakeAnnounced()
+	isWanted := hasNewName || s.Level.Current() >= feature.NamedUsers.Level
 	mustWait := s.Level.CheckFeature(feature.NamedUsers) != nil || s.cfg.OlderNodeMayRun()
-	if mustWait || !s.Level.HasRows() { // without rows, there are no reads to save
+	if !isWanted || mustWait {
 		return nil
 	}
 	err := s.Level.UseFeature(ctx, feature.NamedUsers)

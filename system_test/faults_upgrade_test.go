@@ -96,7 +96,7 @@ func releasedBinary(t *testing.T, version string) string {
 func (u upgrade) onCassandra(tr *trial) {
 	previous := releasedBinary(tr.t, u.from)
 	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, binary: func() (string, error) { return previous, nil }})
-	refusal := "a board of level 5" // on Cassandra, the upgraded nodes raise the level by themselves
+	refusal := "a board of level 5" // on Cassandra, a new name raises the level
 	if u.lacksRenames {
 		refusal = "has format 102"
 	}
@@ -157,7 +157,10 @@ func (tr *trial) upgradeAll(u upgrade, refusal string) {
 		return err == nil
 	})
 	if first.status().Store == "cassandra" {
-		eventually(tr.t, waitTimeout, "the level to rise", func() bool { return first.status().Upgrade.Level == 5 })
+		eventually(tr.t, waitTimeout, "a new name to raise the level", func() bool {
+			_, err := first.api().Login(tr.t.Context(), fmt.Sprint("late ", time.Now().UnixMilli()))
+			return err == nil && first.status().Upgrade.Level == 5
+		})
 	}
 	last.stop()
 	last.binary = previous

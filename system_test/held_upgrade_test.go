@@ -65,7 +65,7 @@ func checkHeldBoardGoesBack(t *testing.T, nodes ...*node) {
 	features := b.waitingFeatures()
 	// The last one needs a board with another sign-in mode. TestSignOutsWaitForOlderNodes tries it.
 	waiting := append(slices.Collect(maps.Keys(features)), "sign-outs of jwt and proxy users")
-	waiting = append(waiting, "faster name lookups on Cassandra") // nobody asks for these: the nodes turn them on
+	waiting = append(waiting, "faster name lookups on Cassandra") // any new name would turn these on
 	b.awaitWaiting(waiting)                                       // from now on, they wait for the hold and not for older nodes
 	for name, try := range features {
 		if refusal := try(); !strings.Contains(refusal, "upgrade") {

@@ -43,6 +43,7 @@ type Set struct {
 	store     store.Store
 	announcer *announcer
 	asked     atomic.Bool // MayHaveRow was called since the last Update
+	announced atomic.Bool // Announce was called since the last TakeAnnounced
 
 	// Only Update uses these two.
 	scanned  int                              // how many partitions of rows are in the filter
@@ -70,6 +71,7 @@ func (s *Set) MayHaveRow(user board.UserID) bool {
 
 // Announce adds a user to the sets of all nodes. Insert the user's row only after it has succeeded.
 func (s *Set) Announce(ctx context.Context, user board.UserID) error {
+	s.announced.Store(true)
 	h := hashOf(user)
 	s.add(h)
 	if err := s.announcer.announce(ctx, h); err != nil {
@@ -77,6 +79,9 @@ func (s *Set) Announce(ctx context.Context, user board.UserID) error {
 	}
 	return nil
 }
+
+// TakeAnnounced reports whether this node has announced a user since the last call.
+func (s *Set) TakeAnnounced() bool { return s.announced.Swap(false) }
 
 // Update adds the users that the set lacks. The first call scans all rows. After an error, the next call continues.
 // Call Update only once every node that can insert a row announces it.
