@@ -99,7 +99,7 @@ type Settings struct {
 	NewcomerWaitMs int64 `json:"newcomer_wait_ms,omitempty"`
 	// Captcha makes newcomers solve a captcha before they get an identity. Invited guests need none.
 	Captcha bool `json:"captcha,omitempty"`
-	// InvitesOnly refuses newcomers without an invite, if SignIn is "open" or "accounts". Those who have joined stay.
+	// InvitesOnly refuses newcomers without an invite, if SignIn is "open" or "accounts". Access says who stays.
 	InvitesOnly bool `json:"invites_only,omitempty"`
 	// BlockedWordsID is the attachment with the words that players may not use in names; "": none.
 	BlockedWordsID string `json:"blocked_words_id,omitempty"`

@@ -31,6 +31,7 @@ type Status struct {
 	Backup *BackupStatus `json:"backup,omitempty"` // nil for a board without a continuous backup
 
 	Upgrade UpgradeReport `json:"upgrade"`
+	Access  Access        `json:"access,omitzero"` // zero from a node of 0.6.0 or older
 }
 
 // BackupStatus says what the continuous backup of a board has.
