@@ -1,6 +1,9 @@
 package actors
 
-import "github.com/placed-board/placed/internal/duty"
+import (
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
+)
 
 // A late node may not know who may see the board. Its feed then makes no frames, and its viewers keep their connections
 // and their picture (I11). Before the next frame, the node disconnects whoever has lost access meanwhile.
@@ -14,8 +17,21 @@ type audience uint8
 const (
 	everybody audience = iota
 	signedInOnly
+	namedOnly // signed in, and not anonymous
 	nobody
 )
+
+// audienceOf returns who may get frames under these settings.
+func audienceOf(settings *board.Settings) audience {
+	access := settings.Access(false) // a room code stops only newcomers, so it ends no session
+	switch {
+	case !access.Private:
+		return everybody
+	case access.ShutsOutAnonymous():
+		return namedOnly
+	}
+	return signedInOnly
+}
 
 // accessChecked says that node.State.CheckAccess has returned. From: the feed's background call.
 type accessChecked struct {
@@ -31,15 +47,15 @@ type frameGate struct {
 // mayMakeFrame reports whether all open sessions may see new tiles. If that takes a check, it starts the check.
 func (a *feedActor) mayMakeFrame() bool {
 	duties := a.health.Duties()
-	allowed := everybody
+	var allowed audience
 	switch {
 	case duties.SendsViewersAway():
 		allowed = nobody
 	case !duties.Has(duty.ShowTiles) || a.peers.HaveNewerSettings():
 		a.gate.checkedFor = everybody // access may change while the node is late
 		return false
-	case a.node.Settings().Private:
-		allowed = signedInOnly
+	default:
+		allowed = audienceOf(a.node.Settings())
 	}
 	if !a.gate.checking && allowed != a.gate.checkedFor {
 		a.gate.checkedFor = allowed

@@ -65,6 +65,25 @@ func TestLateNodeChecksAccessBeforeItsNextFrame(t *testing.T) {
 	})
 }
 
+// A guest list shuts anonymous viewers out of a private board, so they must not get the next frame.
+func TestFeedChecksAccessWhenItsAudienceShrinks(t *testing.T) {
+	onThreeMachines(t, func(t *testing.T, all *machines) {
+		var checks atomic.Int64
+		all.c.node.SetAccessCheck(func() { checks.Add(1) })
+		for i, step := range []struct {
+			private, guestList bool
+			wantChecks         int64
+		}{{false, true, 0}, {true, false, 1}, {true, true, 2}} {
+			all.c.node.change(func(s *board.Settings) { s.Private, s.InvitesOnly = step.private, step.guestList })
+			all.c.node.place(fmt.Sprint("user", i), 0, 1, i, 0)
+			all.wantHealthyAfter(time.Second)
+			if checks.Load() != step.wantChecks {
+				t.Errorf("%+v: got %d checks", step, checks.Load())
+			}
+		}
+	})
+}
+
 func TestStoreThatIsSlowForAllMovesNothing(t *testing.T) {
 	for _, latencyMs := range []int64{700, 2900} {
 		onThreeMachines(t, func(_ *testing.T, all *machines) {

@@ -1467,6 +1467,7 @@ paths:
       security: [{admin: []}]
       parameters:
         - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
+        - {name: invited, in: query, description: "With false, only players who can sign in without an invite or a role.", schema: {type: boolean}}
         - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
       responses:
         "200": {$ref: "#/components/responses/People"}
@@ -2708,6 +2709,7 @@ paths:
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: search, in: query, description: A part of the name. Case does not matter., schema: {type: string}}
+        - {name: invited, in: query, description: "With false, only players who can sign in without an invite or a role.", schema: {type: boolean}}
         - {name: page, in: query, description: The `next` of the page before., schema: {type: string}}
       responses:
         "200": {$ref: "#/components/responses/People"}
@@ -4723,6 +4725,7 @@ components:
         open_reports: {type: integer}
         jobs_running: {type: integer}
         settings: {$ref: "#/components/schemas/SettingsRecord"}
+        access: {$ref: "#/components/schemas/Access"}
         frozen_by: {type: string, description: Empty if the board is open or the plan froze it.}
         frozen_why: {type: string}
         ready: {type: boolean}
@@ -4920,6 +4923,18 @@ components:
         warnings: {type: array, description: "What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors.", items: {type: string}}
         backup: {$ref: "#/components/schemas/BackupStatus"}
         upgrade: {$ref: "#/components/schemas/UpgradeReport"}
+        access: {$ref: "#/components/schemas/Access"}
+    Access:
+      type: object
+      description: Who can see the board, and who can paint. Nodes of 0.6.0 and older do not send it.
+      required: [private, players]
+      additionalProperties: false
+      properties:
+        private: {type: boolean, description: Only the players can see the board. Otherwise everybody can.}
+        players:
+          type: string
+          description: Who is signed in, or can sign in. docs/sign-in.md explains the values.
+          enum: [anybody, accounts, room_code, accounts_with_code, invited_and_visitors, invited_and_named, invited, external]
     BackupStatus:
       type: object
       description: >-

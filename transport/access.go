@@ -21,12 +21,11 @@ type access struct {
 	identifier  *auth.Identifier
 	issuer      *auth.Issuer
 	authMode    auth.Mode
-	settings    func() board.SettingsRecord
 	authRecheck time.Duration // see Config.AuthRecheck
 }
 
 // private reports whether only people who are signed in may see the board.
-func (a *access) private() bool { return a.settings().Private }
+func (a *access) private() bool { return a.identifier.Access().Private }
 
 // identify returns the caller of a route that needs a role, or a problem that says why they may not call it.
 // The desk's routes have their own explanations, and do not use it.

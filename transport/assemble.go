@@ -110,7 +110,6 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		identifier:  s.auth.Identifier,
 		issuer:      s.auth.Issuer,
 		authMode:    cfg.Auth,
-		settings:    deps.Board.Settings,
 		authRecheck: cfg.AuthRecheck,
 	}
 	s.admission = &admission{clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory}

@@ -114,3 +114,25 @@ func TestEachListedGuestGetsANameOfTheirOwn(t *testing.T) {
 		wantContain(t, wantProblem(t, want, parse(text), 400, problem.BadRequest).Detail, want)
 	}
 }
+
+func TestPlayersWithoutAnInviteAreListed(t *testing.T) {
+	h := startRealNamed(t, "")
+	for _, name := range []string{"Early", "Gone", "Helper"} {
+		h.join(name)
+	}
+	h.useLink(h.invite(`{"names":["Ann"]}`))
+	wantStatus(t, "a sign-out", h.admin("POST", "/admin/v1/invites/revoke", `{"invites":["Gone"]}`), 200)
+	promote := `{"name":"Helper","role":"moderator","existing":true}`
+	wantStatus(t, "a role", h.admin("POST", "/admin/v1/moderators", promote), 200)
+	for query, want := range map[string]string{
+		"": "[Ann Early Gone Helper]", "invited=false": "[Early]", "invited=false&search=Ann": "[]",
+	} {
+		var got []board.Name
+		for _, person := range adminGet[roster.PeoplePage](h, "/admin/v1/people?"+query).People {
+			got = append(got, person.FullName())
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("%q: got %v, want %s", query, got, want)
+		}
+	}
+}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 )
 
@@ -59,6 +58,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status.Sessions = s.sessions.Count()
 	status.Watchers = s.live.Watchers()
 	status.Readiness = s.health.withDraining(status.Readiness)
+	status.Access = s.auth.Identifier.Access()
 	status.Upgrade = s.deps.Names.Level.Report()
 	status.Warnings = append([]string{}, s.Warnings()...) // clients expect a list, never null
 	if s.deps.OtherWarnings != nil {
@@ -99,9 +99,8 @@ func (s *Server) Warnings() []string {
 
 // PrivacyWarning returns a warning if the board is private although everybody can sign in, or else "".
 func (s *Server) PrivacyWarning() string {
-	newcomers := s.auth.Newcomers
-	anybodyMayJoin := s.cfg.Auth == auth.Open && newcomers.RoomCode() == "" && !newcomers.InvitesOnly()
-	if !s.access.private() || !anybodyMayJoin {
+	access := s.auth.Identifier.Access()
+	if !access.Private || access.Players != board.AudienceAnybody {
 		return ""
 	}
 	return "the board is private, but anybody can sign in and see it. " +

@@ -133,6 +133,40 @@ func TestPrivateBoardEndsTheConnectionsOfStrangers(t *testing.T) {
 	}
 }
 
+// No list has a visitor who only opened the page, so the host could not sign them out.
+func TestPrivateGuestListShutsOutAnonymousVisitors(t *testing.T) {
+	h := startRealNamed(t, "")
+	visitor, invited, named := h.authHeader(h.newGuest()), h.authHeader(h.newGuest()), h.join("Early")
+	h.paintAs(invited, 3, 3)
+	before, _ := h.me(invited)
+	socket, awaitEnd := h.dial(visitor), h.listen(t, visitor)
+	h.dial(named)
+	h.setPrivate(true)
+	wantStatus(t, "without a guest list", h.do("GET", boardPath, "", visitor), 200)
+
+	h.patchSettings(`"invites_only":true`)
+	h.settings()
+	h.paint("pupil", 1, 2)
+	if code, events := closeCode(t, socket), awaitEnd(); code != wire.CloseSignedOut || strings.Contains(events, "pupil") {
+		t.Errorf("the visitor's session ends with %d, and their stream has %q", code, events)
+	}
+	h.awaitSessions(1)
+	wantStatus(t, "a named player", h.do("GET", boardPath, "", named), 200)
+	wantProblem(t, "the board", h.do("GET", boardPath, "", visitor), 401, problem.Private)
+	wantProblem(t, "a renewal", h.do("POST", "/api/v1/anonymous", "", visitor), 403, problem.Auth)
+	for _, name := range []string{"Early", "Zoe"} {
+		wantProblem(t, "the name "+name, h.login(name, visitor), 403, problem.Auth)
+	}
+
+	useInvite := fmt.Sprintf(`{"invite":%q,"name":"Ann"}`, h.invite(`{"count":1}`))
+	after, _ := h.me(h.authHeader(h.do("POST", "/api/v1/invite", useInvite, contentJSON, invited)))
+	if after.User != "Ann" || after.Turn != before.Turn {
+		t.Errorf("with an invite, %+v becomes %+v", before, after)
+	}
+	h.setPrivate(false)
+	h.paintAs(visitor, 2, 2)
+}
+
 func TestPrivateBoardWithOpenSignIn(t *testing.T) {
 	h := startRealNamed(t, "")
 	ann := h.join("Ann")

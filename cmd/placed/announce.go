@@ -72,8 +72,8 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	if c.BackupTo != "" && c.BackupTo != noBackup {
 		fmt.Fprintf(s.Out, "  backup     %s\n", c.describeBackup())
 	}
-	if settings.Private {
-		fmt.Fprintln(s.Out, "  private    only people who are signed in see the board")
+	if access := server.Auth().Identifier.Access(); access.Private {
+		fmt.Fprintf(s.Out, "  private    %v\n", access)
 	}
 	c.announceSignIn(s, server, n.PageURL())
 	if warning := server.PrivacyWarning(); warning != "" {

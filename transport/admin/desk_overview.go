@@ -21,6 +21,7 @@ type Overview struct {
 	OpenReports int                  `json:"open_reports"`
 	JobsRunning int                  `json:"jobs_running"`
 	Settings    board.SettingsRecord `json:"settings"`
+	Access      board.Access         `json:"access"`
 	FrozenBy    string               `json:"frozen_by"` // "" if the board is open, or a scheduled change froze it
 	FrozenWhy   string               `json:"frozen_why"`
 	Ready       bool                 `json:"ready"`
@@ -65,6 +66,7 @@ func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error
 		URL:      h.guestURL(r),
 		People:   status.Online,
 		Settings: h.board.Settings(),
+		Access:   status.Access,
 		Ready:    status.Readiness.Ready,
 		Reasons:  status.Readiness.Reasons,
 		Warnings: status.Warnings,

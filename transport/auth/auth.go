@@ -68,7 +68,7 @@ func newShared(cfg Config, deps Deps) *shared {
 	s.cookies = newCookies(cfg, deps, s.signer)
 	s.browserBans = newBrowserBans(s.cookies, s.signer, s.identifier)
 	s.issuer = newIssuer(cfg, s)
-	s.newcomers = newNewcomers(cfg, deps, s.signer, s.captcha, s.browserBans)
+	s.newcomers = newNewcomers(cfg, deps, s)
 	return s
 }
 

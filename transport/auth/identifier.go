@@ -57,9 +57,32 @@ func newIdentifier(
 	}
 }
 
+// Access returns who may see the board and paint at the moment. It reads only memory.
+func (i *Identifier) Access() board.Access {
+	settings := i.board.Settings()
+	settings.SignIn = string(i.mode) // a node keeps its mode until it restarts
+	return settings.Access(i.registry.Room.Seed() != "")
+}
+
+// isShutOut reports whether a valid sign-in does not count at the moment.
+func (i *Identifier) isShutOut(who Identity) bool {
+	return who.Anonymous && i.Access().ShutsOutAnonymous()
+}
+
 // Identify returns the user of a request. A bearer token wins over a cookie.
 // An invalid bearer token or session cookie is an error. It never counts as a request from nobody.
+//
+// A visitor who is shut out counts as nobody. That is no error, so their cookie stays, and works again later.
 func (i *Identifier) Identify(r *http.Request) (Identity, error) {
+	who, err := i.byCredentials(r)
+	if i.isShutOut(who) {
+		return Identity{}, nil
+	}
+	return who, err
+}
+
+// byCredentials is like Identify, but also returns a visitor who is shut out.
+func (i *Identifier) byCredentials(r *http.Request) (Identity, error) {
 	if i.mode == Proxy {
 		return i.byProxyHeader(r)
 	}
@@ -178,7 +201,7 @@ func (i *Identifier) Caller(r *http.Request, needed route.Role) (route.Caller, e
 // So most requests cost no lookup of a ban, and the staff counts as Named on the routes of players.
 func (i *Identifier) roleOf(ctx context.Context, who Identity, needed route.Role) route.Role {
 	switch {
-	case who.User == "" && i.board.Settings().Private:
+	case who.User == "" && i.Access().Private:
 		return route.Stranger
 	case who.User == "":
 		return route.Anyone

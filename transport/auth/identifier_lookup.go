@@ -104,10 +104,13 @@ func (i *Identifier) wasReplaced(anonymous board.UserID) bool {
 }
 
 // SignedOut reports whether a sign-in has ended since Identify returned it: its token has expired, or its name was
-// revoked, was erased, or has a new link or owner.
+// revoked, was erased, or has a new link or owner. It also reports a visitor who is shut out by now.
 // It reads the store only for a name without an owner, on a board where players can claim it.
 func (i *Identifier) SignedOut(who Identity, now time.Time) bool {
 	if !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix() {
+		return true
+	}
+	if i.isShutOut(who) {
 		return true
 	}
 	if _, err := i.lookUpInMemory(who); err != nil {

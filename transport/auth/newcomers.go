@@ -38,6 +38,7 @@ var (
 // No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
 type Newcomers struct {
 	mode     Mode
+	access   func() board.Access
 	signer   *Signer
 	captcha  *captcha.Gate
 	bans     *browserBans
@@ -47,12 +48,13 @@ type Newcomers struct {
 	clients  *limit.Clients
 }
 
-func newNewcomers(cfg Config, deps Deps, signer *Signer, gate *captcha.Gate, bans *browserBans) *Newcomers {
+func newNewcomers(cfg Config, deps Deps, parts *shared) *Newcomers {
 	return &Newcomers{
 		mode:     cfg.Mode,
-		signer:   signer,
-		captcha:  gate,
-		bans:     bans,
+		access:   parts.identifier.Access,
+		signer:   parts.signer,
+		captcha:  parts.captcha,
+		bans:     parts.browserBans,
 		registry: deps.Registry,
 		networks: deps.Networks,
 		board:    deps.Board,
@@ -100,15 +102,10 @@ func (n *Newcomers) check(r *http.Request) error {
 
 // checkListAndBans refuses a new identity while the board has a guest list, or if a banned user has used the browser.
 func (n *Newcomers) checkListAndBans(r *http.Request) error {
-	if n.InvitesOnly() {
+	if n.access().HasGuestList() {
 		return problem.New(problem.Auth, "new players need an invite from the host")
 	}
 	return n.bans.check(r)
-}
-
-// InvitesOnly reports whether a guest list keeps newcomers out. The setting has no effect in modes without newcomers.
-func (n *Newcomers) InvitesOnly() bool {
-	return n.mode.HasNewcomers() && n.board.Settings().InvitesOnly
 }
 
 func (n *Newcomers) checkNetwork(r *http.Request) error {

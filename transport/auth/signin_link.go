@@ -86,7 +86,8 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 	if err != nil && body.Name != "" {
 		return Identity{}, nameProblem(err)
 	}
-	current, _ := s.identifier.Identify(r) // a link needs no valid token
+	// A link needs no valid token. A visitor who is shut out keeps their tiles and their ban if they get an invite.
+	current, _ := s.identifier.byCredentials(r)
 	isHostLink := entryID == s.hostEntryID()
 	banErr := s.checkBans(r, current, isHostLink)
 	if banErr != nil {

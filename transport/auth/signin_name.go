@@ -85,7 +85,7 @@ func (s *NameSignIn) Login(w http.ResponseWriter, r *http.Request, givenName, pa
 // hideTakenName keeps strangers from testing which names a private board has.
 // Those who may not join get the same refusal for every name.
 func (s *NameSignIn) hideTakenName(r *http.Request, err error) error {
-	if !problem.Is(err, problem.NameTaken) || !s.board.Settings().Private {
+	if !problem.Is(err, problem.NameTaken) || !s.identifier.Access().Private {
 		return err
 	}
 	if current, _ := s.identifier.identifyForSignIn(r); current.User != "" {

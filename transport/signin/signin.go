@@ -71,7 +71,7 @@ func (a *API) Options() Options {
 		Room:        a.deps.Auth.Newcomers.RoomCode() != "",
 		Captcha:     a.deps.Auth.Captcha.Widget(),
 		KeepNames:   a.deps.Settings().KeepNames,
-		InvitesOnly: a.deps.Auth.Newcomers.InvitesOnly(),
+		InvitesOnly: a.deps.Auth.Identifier.Access().HasGuestList(),
 	}
 }
 

@@ -49,6 +49,7 @@ type PeoplePage struct {
 // getPeople answers GET /people?search=TEXT&page=TOKEN with people whose name contains the text. The first page begins
 // with the lookalikes: those whose whole name is the text, or looks like it. Finding them takes no scan, so a known
 // name is found at once on a board of any size.
+// With invited=false, it lists only the players who can sign in without an invite or a role.
 func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 	page := r.URL.Query().Get("page")
 	var searched string // a names.SearchForm; "" matches everybody
@@ -64,11 +65,16 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+	isExcluded := func(board.NameEntry) bool { return false }
+	if r.URL.Query().Get("invited") == "false" {
+		isExcluded = func(entry board.NameEntry) bool { return !h.isUninvitedPlayer(&entry) }
+	}
+	lookalikes = slices.DeleteFunc(lookalikes, isExcluded)
 
 	matches := func(entry *board.NameEntry) bool {
 		listedFirst := slices.ContainsFunc(lookalikes, func(other board.NameEntry) bool { return other.ID == entry.ID })
 		unusedInvite := entry.User == ""
-		if unusedInvite || listedFirst {
+		if unusedInvite || listedFirst || isExcluded(*entry) {
 			return false
 		}
 		return strings.Contains(names.SearchForm(entry.FullName()), searched)
@@ -86,6 +92,12 @@ func (h *People) getPeople(w http.ResponseWriter, r *http.Request) error {
 	}
 	entries := withLinks(r, h.Registry.Directory, h.Auth, found)
 	return httpjson.Write(w, http.StatusOK, PeoplePage{People: entries, Next: next})
+}
+
+// isUninvitedPlayer reports whether an entry is valid, has no role, and was made by the player.
+func (h *People) isUninvitedPlayer(entry *board.NameEntry) bool {
+	claimedInThisMode := entry.SignIn == string(h.Auth.Mode()) // an invite has no mode
+	return claimedInThisMode && entry.RevokedMs == 0 && entry.Role == board.RoleNone
 }
 
 // personRequest is the body of the routes that change one person.
