@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/store"
@@ -56,8 +57,29 @@ func CheckStoredHold(ctx context.Context, st store.Store, f feature.Feature) err
 	return s.Level.CheckFeature(f)
 }
 
-// FirstSignIn returns the sign-in mode in which the journal's first event was written, or "" for an empty journal.
-func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
+// HasRoomCode reports whether the board has a room code.
+func HasRoomCode(ctx context.Context, st store.Store) (bool, error) {
+	s, err := load(ctx, Config{Store: st})
+	return s.Room.Seed() != "", err
+}
+
+// StoreNewRoomCode gives the board a new room code.
+func StoreNewRoomCode(ctx context.Context, st store.Store, by, why string) error {
+	s, err := load(ctx, Config{Store: st})
+	if err != nil {
+		return err
+	}
+	s.journal.Start()
+	defer s.journal.Close()
+	return s.Room.Set(ctx, true, by, why)
+}
+
+// StoredSignIn returns the sign-in mode of a board with these settings.
+// For a board that is older than that setting, it returns the mode in which the journal's first event was written.
+func StoredSignIn(ctx context.Context, st store.Store, settings *board.Settings) (string, error) {
+	if settings.SignIn != "" {
+		return settings.SignIn, nil
+	}
 	for stored, err := range st.Journal(ctx, store.People(), 1) {
 		if err != nil {
 			return "", fmt.Errorf("people: read: %w", err)
@@ -68,5 +90,5 @@ func FirstSignIn(ctx context.Context, st store.Store) (string, error) {
 		}
 		return cmp.Or(e.SignIn, "invite"), nil // 0.1.0 had no other mode, and stored none
 	}
-	return "", nil
+	return "open", nil
 }

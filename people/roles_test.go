@@ -105,8 +105,8 @@ func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	useFails(t, closed, ann.ID, "", board.ErrEntryExpired)
 	makeInvites(t, closed, board.InviteRequest{Names: []board.UserID{"Ann"}})
 	useFails(t, openInMode(t, core, "open"), ann.ID, "", board.ErrEntryRevoked)
-	if mode, err := FirstSignIn(t.Context(), mem.NewShared(core)); mode != "open" || err != nil {
-		t.Errorf("FirstSignIn = %q, %v; want open", mode, err)
+	if mode, err := StoredSignIn(t.Context(), mem.NewShared(core), &board.Settings{}); mode != "open" || err != nil {
+		t.Errorf("StoredSignIn = %q, %v; want open", mode, err)
 	}
 }
 

@@ -38,6 +38,7 @@ type keeper struct {
 	initialDecisions decisionsBySetting       // the backup's own decisions, and those of applyAccessOfUnrelated
 	keptCorrections  []corrections.Correction // see events.go
 	droppedJobs      map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
+	backupIsPrivate  bool                     // the target was private before keepSettings
 	reopened         bool                     // the target is open, although a newer board is closed
 	endedEvent       bool                     // the restore has ended the target's current event
 }
@@ -70,6 +71,9 @@ func keepProtections(
 	err = k.forEachNewerBoard(ctx, k.checkMeta, k.keepBans, k.keepKeyHash, k.keepPeople, k.keepJobs, k.noteReset)
 	if err != nil {
 		return err
+	}
+	if err := k.keepAccess(ctx); err != nil {
+		return fmt.Errorf("keep the need for a room code: %w", err)
 	}
 	k.noteDroppedJobs()
 	k.noteRaisedLevel(ctx)

@@ -25,6 +25,14 @@ type Report struct {
 	// ReplacedWasUnchanged is set if the replaced board was in a data directory, and still had the unchanged mark.
 	ReplacedWasUnchanged bool
 
+	// Access says who may see the target when a node starts to serve it.
+	Access board.Access
+	// PlanWidensAccess is set if a plan that is not due yet will show the target to more people.
+	PlanWidensAccess bool
+	// backupNeededRoomCode is set if the backup was private with a room code. The target cannot tell that if an
+	// interrupted restore has already changed it.
+	backupNeededRoomCode bool
+
 	// Lost has a sentence for each reason why the board may lack protections.
 	Lost []string
 	// Notes has a sentence for each other thing that the operator would not expect.

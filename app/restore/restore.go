@@ -194,7 +194,10 @@ func (req *Request) unpackAndRecord(ctx context.Context, dir string, r *Result) 
 	if err != nil {
 		return err
 	}
-	return backup.WithBoard(dir, req.Log, func(st *pebble.Store) error { return req.recordRestore(ctx, st) })
+	return backup.WithBoard(dir, req.Log, func(st *pebble.Store) error {
+		r.setAccessOfBackup(ctx, st)
+		return req.recordRestore(ctx, st)
+	})
 }
 
 // recordRestore adds a version of the settings that changes no value, and says who has restored the board and why.

@@ -9,7 +9,7 @@ import (
 // This file lists the protecting settings: the settings that are protections. As a rule, the target takes a setting's
 // value and plans from the newest decision. But that decision may not suit the backup's older tiles.
 // For example, a host may have removed private tiles before making the board public.
-// So four settings have an exception to the rule. The exceptions are at the end of the file.
+// So five settings have an exception to the rule. The exceptions are at the end of the file.
 
 // setting describes one protecting setting.
 type setting struct {
@@ -32,9 +32,10 @@ func (s *setting) name() string { return s.fields[0] }
 // choice is the input and the output of an exception.
 type choice struct {
 	// An exception reads these fields.
-	before     board.Settings // the target's settings so far: the backup's, plus what is already kept
-	otherEvent bool           // the newest decision was last in effect in a different event than the backup's
-	nowMs      int64
+	before          board.Settings // the target's settings so far: the backup's, plus what is already kept
+	otherEvent      bool           // the newest decision was last in effect in a different event than the backup's
+	nowMs           int64
+	backupIsPrivate bool
 	// onlyStepsDiffer is set if the times of the newest decision and of the target's decision differ only in
 	// decisionTime.Steps. Normally, this means that a plan has run, and that no person has changed the setting.
 	onlyStepsDiffer bool
@@ -53,18 +54,26 @@ type choice struct {
 	note string
 }
 
+// protectingSettings are kept in this order. The exceptions of the sign-in mode and the guest list depend on the
+// settings before them.
 var protectingSettings = []setting{
-	{
-		protection: SignInMode, fields: []string{"sign_in"}, exception: refuseOpenSignIn,
-		isOn:      restrictsSignIn,
-		sameValue: func(a, b *board.Settings) bool { return a.SignIn == b.SignIn },
-		copyValue: func(to, from *board.Settings) { to.SignIn = from.SignIn },
-	},
 	{
 		protection: Private, fields: []string{"private"}, exception: stayPrivate,
 		isOn:      func(s *board.Settings) bool { return s.Private },
 		sameValue: func(a, b *board.Settings) bool { return a.Private == b.Private },
 		copyValue: func(to, from *board.Settings) { to.Private = from.Private },
+	},
+	{
+		protection: SignInMode, fields: []string{"sign_in"}, exception: keepSignInRestricted,
+		isOn:      restrictsSignIn,
+		sameValue: func(a, b *board.Settings) bool { return a.SignIn == b.SignIn },
+		copyValue: func(to, from *board.Settings) { to.SignIn = from.SignIn },
+	},
+	{
+		protection: InvitesOnly, fields: []string{"invites_only"}, exception: keepGuestList,
+		isOn:      func(s *board.Settings) bool { return s.InvitesOnly },
+		sameValue: func(a, b *board.Settings) bool { return a.InvitesOnly == b.InvitesOnly },
+		copyValue: func(to, from *board.Settings) { to.InvitesOnly = from.InvitesOnly },
 	},
 	{
 		protection: Pause, fields: []string{"frozen", "paused"}, exception: chooseSchedule,
@@ -85,7 +94,6 @@ var protectingSettings = []setting{
 		copyValue: func(to, from *board.Settings) { to.BlockedWordsID = from.BlockedWordsID },
 	},
 	plainSetting(Captcha, "captcha"),
-	plainSetting(InvitesOnly, "invites_only"),
 	plainSetting(NewcomerWait, "newcomer_wait_ms"),
 	plainSetting(KeepNames, "keep_names"),
 	plainSetting(AddressLimits, "connections_per_address"),
@@ -140,21 +148,33 @@ func stayPrivate(c *choice) {
 		c.note = "The board is private, as in the backup. " +
 			"To make it public again, run: placed ctl settings set --private=false"
 	}
-	if c.before.Private && c.chosen.Private && plansToPublish(&c.chosen) {
-		c.note = "The board is private, but a planned change will make it public, with all restored tiles. " +
-			"To check that, run: placed ctl settings plan list"
+}
+
+// widensAccess reports whether a change of the settings lets more people see the board.
+// It ignores the room code, because a code never makes up for the need for an invite.
+func widensAccess(before, after *board.Settings) bool {
+	return after.Access(false).IsWiderThan(before.Access(false))
+}
+
+// exposesBackup reports whether the decision would show the tiles of a private backup to more people.
+func (c *choice) exposesBackup() bool { return c.backupIsPrivate && widensAccess(&c.before, &c.chosen) }
+
+// keepSignInRestricted never replaces the backup's mode by the open mode, in which anybody can sign in.
+// It also refuses the mode accounts if that would let strangers into a private backup.
+func keepSignInRestricted(c *choice) {
+	if !restrictsSignIn(&c.chosen) || c.exposesBackup() {
+		c.chosen.SignIn = c.before.SignIn
 	}
 }
 
-func plansToPublish(s *board.Settings) bool {
-	publishes := func(c board.PlannedChange) bool { return c.Patch.Private != nil && !*c.Patch.Private }
-	return slices.ContainsFunc(s.Plan, publishes)
-}
-
-// refuseOpenSignIn never replaces the backup's mode by the open mode, in which anybody can sign in and see the tiles.
-func refuseOpenSignIn(c *choice) {
-	if !restrictsSignIn(&c.chosen) {
-		c.chosen.SignIn = c.before.SignIn
+// keepGuestList leaves a private backup its guest list, without which anybody could sign in and see the tiles.
+// A plan can still end the guest list, as described at stayPrivate.
+func keepGuestList(c *choice) {
+	backupPlanEndsList := c.onlyStepsDiffer && !afterPlansUpTo(&c.before, c.nowMs).InvitesOnly
+	if c.exposesBackup() && !backupPlanEndsList {
+		c.chosen.InvitesOnly = true
+		c.note = "New players need an invite, as in the private backup. " +
+			"To end that, run: placed ctl settings set --invites-only=false"
 	}
 }
 

@@ -78,6 +78,7 @@ func (k *keeper) keepSettings(ctx context.Context) error {
 	if err != nil || current.Version == 0 {
 		return err
 	}
+	k.backupIsPrivate = current.Private
 	// keepSettings runs a second time if the restore ends an event. The second call ignores the target's history,
 	// because the changes that ended the event must not count as decisions.
 	if k.initialDecisions == nil {
@@ -165,6 +166,7 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 		before:          target.Settings,
 		chosen:          target.Settings,
 		nowMs:           time.Now().UnixMilli(),
+		backupIsPrivate: k.backupIsPrivate,
 		otherEvent:      target.eventStartMs != d.EventStartMs,
 		onlyStepsDiffer: d.Time.AtMs == timeBefore.AtMs,
 	}
@@ -201,21 +203,28 @@ func (k *keeper) applyDecision(s *setting, target *boardSettings, d *decision) {
 	}
 }
 
-// applyAccessOfUnrelated copies the restrictions of access from an unrelated board: being private, and the sign-in
-// mode. So a private server does not let strangers in when it is restored from the backup of a different board.
-// The unrelated board's other settings, and the times of its decisions, say nothing about the target.
+// applyAccessOfUnrelated copies the restrictions of access from an unrelated board: being private, the sign-in mode,
+// and a private board's guest list. So a private server does not let strangers in when it is restored from the backup
+// of a different board. The unrelated board's other settings, and the times of its decisions, say nothing about the
+// target.
 func (k *keeper) applyAccessOfUnrelated(s *setting, target, other *boardSettings) {
-	isAccess := s.protection == Private || s.protection == SignInMode
+	isPrivateGuestList := s.protection == InvitesOnly && other.Private
+	isAccess := s.protection == Private || s.protection == SignInMode || isPrivateGuestList
 	if !isAccess || !s.isOn(&other.Settings) {
 		return
 	}
-	// The setting gets no plans. A plan from either board could make the target public:
+	changed := target.Settings
+	s.copyValue(&changed, &other.Settings)
+	if k.backupIsPrivate && widensAccess(&target.Settings, &changed) {
+		return
+	}
+	// The setting gets no plans. A plan from either board could let strangers in:
 	//   - The backup's plans were not made for this private server.
 	//   - The unrelated board's plans were not made for the backup's tiles.
 	cancelledPlans := s.replacePlans(&target.Settings, &board.Settings{})
-	if cancelledPlans > 0 { // only for Private, because the sign-in mode cannot be planned
+	if cancelledPlans > 0 { // the other board is then private, because the sign-in mode cannot be planned
 		k.report.addNotef("The replaced board was private, so this board is private too. " +
-			"The backup's planned changes of that setting are cancelled. " +
+			"The backup's planned changes of who may see it are cancelled. " +
 			"To make the board public, run: placed ctl settings set --private=false")
 	} else if s.sameValue(&target.Settings, &other.Settings) {
 		return

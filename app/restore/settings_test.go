@@ -226,15 +226,6 @@ func TestAPlannedPauseThatIsLeftOutIsReported(t *testing.T) {
 }
 
 // An old disk runs a plan that the host has cancelled on the real board. The later time does not make that a decision.
-func TestANewerPlanToPublishIsReported(t *testing.T) {
-	for fields, want := range map[string]bool{`"private":false`: true, `"private":true`: false, `"captcha":true`: false} {
-		_, report := keptSettings(t, boardWith(t, turnOn[Private]), boardWith(t, turnOn[Private], plan(fields)))
-		if warns := strings.Contains(strings.Join(report.Notes, " "), "will make it public"); warns != want {
-			t.Errorf("with the plan %s, the notes are %q", fields, report.Notes)
-		}
-	}
-}
-
 func TestAPlanThatRunsLateOverridesNobody(t *testing.T) {
 	on, ends := turnOn[Captcha], plan(`"captcha":false`)
 	got, _ := keptSettings(t, boardWith(t, on, ends, cancelLast), boardWith(t, on, ends, runPlans))

@@ -105,3 +105,18 @@ func (g *game) readAsStranger(got, want *lines) {
 	got.add("a newcomer needs a captcha or an invite: %t", err != nil)
 	want.add("a newcomer needs a captcha or an invite: %t", g.current().captcha || g.current().invitesOnly)
 }
+
+// readAccess compares what the status says about who can see the board.
+func (g *game) readAccess(got, want *lines) {
+	got.add("%v", must(g.admin.Status(g.ctx)).Access)
+	switch s := g.current(); {
+	case s.private && s.invitesOnly:
+		want.add("Only invited guests and earlier players with a name can see the board and paint.")
+	case s.private:
+		want.add("Anybody can sign in, and can then see the board and paint.")
+	case s.invitesOnly:
+		want.add("Everybody can see the board, but only invited guests and earlier visitors can paint.")
+	default:
+		want.add("Everybody can see the board and paint.")
+	}
+}

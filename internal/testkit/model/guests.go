@@ -28,6 +28,11 @@ func (g *game) someGuest() *guest {
 	return found
 }
 
+// isShutOut reports whether the guest counts as a stranger at the moment.
+func (g *game) isShutOut(v *guest) bool {
+	return !v.named && g.current().private && g.current().invitesOnly
+}
+
 func (g *game) banOrUnbanGuest() {
 	v := g.someGuest()
 	g.banGuest(v, !v.banned)
@@ -51,7 +56,7 @@ func (g *game) nameGuest() {
 	}
 	g.tell("the guest %s chooses the name %s", v.name, name)
 	login := func() ([]byte, error) { return g.call(v.token, "POST", g.url+"/api/login/"+name, nil) }
-	if answer, done := send(g, !v.banned, login); done {
+	if answer, done := send(g, !v.banned && !g.isShutOut(v), login); done {
 		v.name, v.token, v.named = name, decode[client.SignedIn](answer).Token, true
 	}
 }
@@ -70,10 +75,14 @@ func (g *game) readGuests(got, want *lines) {
 	for _, v := range g.guests {
 		answer, err := g.call(v.token, "GET", g.url+"/api/v1/me", nil)
 		if statusOf(err) != http.StatusUnauthorized {
-			got.add("%s is signed in", decode[client.SignedIn](must(answer, err)).User)
+			got.add("%q is signed in", decode[client.SignedIn](must(answer, err)).User)
 		}
-		if !v.signedOut {
-			want.add("%s is signed in", v.name)
+		switch {
+		case v.signedOut:
+		case g.isShutOut(v): // the token stays valid, but stands for nobody
+			want.add("%q is signed in", "")
+		default:
+			want.add("%q is signed in", v.name)
 		}
 	}
 }

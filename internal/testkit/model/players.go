@@ -20,15 +20,20 @@ func (g *game) painter() *player {
 	return pick(g, filter(g.players, func(p *player) bool { return len(byPlayer(g.writes, p)) > 0 }))
 }
 
-// join signs in as the page does: as a guest, who then chooses a name.
 func (g *game) join() {
 	g.admitNewcomers()
 	p := &player{joined: g.now, erased: forever, name: fmt.Sprintf("%s%d", []string{"Ann", "Bob", "Cy"}[len(g.players)%3], g.number(g.now))}
 	g.tell("%s joins", p.name)
-	guest := g.signUp()
-	named, _ := send(g, true, func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+p.name, nil) })
-	p.token = decode[client.SignedIn](named).Token
+	p.token = g.signUpAs(p.name)
 	g.players = append(g.players, p)
+}
+
+// signUpAs signs in as the page does: as a guest, who then chooses a name. It returns the token.
+func (g *game) signUpAs(name string) string {
+	guest := g.signUp()
+	login := func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+name, nil) }
+	named, _ := send(g, true, login)
+	return decode[client.SignedIn](named).Token
 }
 
 func (g *game) place() {

@@ -25,6 +25,7 @@ var readers = []reader{
 	{"settings", (*game).readSettings},
 	{"regions", (*game).readRegions},
 	{"stranger", (*game).readAsStranger},
+	{"access", (*game).readAccess},
 	{"blocked words", (*game).readBlockedWords},
 	{"past", (*game).readPast},
 	{"tile details", (*game).readTiles},

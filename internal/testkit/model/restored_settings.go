@@ -15,6 +15,7 @@ const (
 	privateTopic = iota
 	pauseTopic
 	areasTopic
+	guestListTopic
 )
 
 var topics = [...]topic{
@@ -30,13 +31,13 @@ var topics = [...]topic{
 		func(p patch) bool { return p.Protected != nil },
 		func(to *settings, from settings) { to.protected = from.protected },
 	},
+	guestListTopic: {
+		func(p patch) bool { return p.InvitesOnly != nil },
+		func(to *settings, from settings) { to.invitesOnly = from.invitesOnly },
+	},
 	{
 		func(p patch) bool { return p.Captcha != nil },
 		func(to *settings, from settings) { to.captcha = from.captcha },
-	},
-	{
-		func(p patch) bool { return p.InvitesOnly != nil },
-		func(to *settings, from settings) { to.invitesOnly = from.invitesOnly },
 	},
 	{
 		func(p patch) bool { return p.NewcomerWaitMs != nil },
@@ -180,6 +181,9 @@ func (g *game) withDecision(i int, backup settings, backupRank int64, d rankedSe
 	case i == privateTopic:
 		publishedByPlan := d.rank/ranksPerMs == backupRank/ranksPerMs && !backup.plannedFor(g.now).private
 		newer.private = newer.private || backup.private && !publishedByPlan
+	case i == guestListTopic:
+		staysPrivate := g.current().private && backup.private // backup has the decisions that are kept so far
+		newer.invitesOnly = newer.invitesOnly || staysPrivate && backup.invitesOnly
 	case i == pauseTopic && !newer.hasOrPlansPause() && !backup.hasOrPlansPause(),
 		i == pauseTopic && !newer.paused && (newer.staysClosed() || backup.staysClosed()):
 		return backup, backupRank

@@ -161,7 +161,7 @@ func Play(ctx context.Context, node Node, steps []Step, pause time.Duration) err
 	g.settings = []settings{{size: FirstSize}}
 	err := try(func() {
 		g.startNewEpoch()
-		g.watcher = g.signUp().Token
+		g.watcher = g.signUpAs("Watcher")
 		for range 3 {
 			g.play(Step{action: action{run: (*game).join}})
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
 )
@@ -36,7 +35,7 @@ func (n *Node) resolveAuth(ctx context.Context) error {
 	}
 	for {
 		settings := n.system.Reader.Settings()
-		stored, err := storedAuth(ctx, settings.Settings, n.wrappedStore)
+		stored, err := people.StoredSignIn(ctx, n.wrappedStore, &settings.Settings)
 		if err != nil {
 			return err
 		}
@@ -73,16 +72,6 @@ func (n *Node) configureAuth(server *transport.Config, mode string) error {
 
 // Auth returns the sign-in mode with which the node serves.
 func (n *Node) Auth() auth.Mode { return n.serverConfig.Auth }
-
-// storedAuth returns the board's sign-in mode.
-// For boards older than that setting, it infers the mode from their invites.
-func storedAuth(ctx context.Context, settings board.Settings, st store.Store) (string, error) {
-	if settings.SignIn != "" {
-		return settings.SignIn, nil
-	}
-	mode, err := people.FirstSignIn(ctx, st)
-	return cmp.Or(mode, string(auth.Open)), err
-}
 
 // restartOnAuthChange returns the work of restarting the node after another node was started with another --auth.
 // A node whose flags do not fit the new mode keeps the old one.

@@ -145,8 +145,9 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 	return c.restoreEmbeddedKeys(ctx, s, from.keys, result.Replaced)
 }
 
-// printReport says which newer protections the board has got, and which it may lack.
+// printReport says who can see the board, which newer protections it has got, and which it may lack.
 func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *source) {
+	printAccess(w, &r.Report)
 	if c.Exact {
 		fmt.Fprintln(w, "Because of --exact, all newer erasures, bans and other protections are undone.")
 		return
@@ -164,6 +165,20 @@ func (c *RestoreCommand) printReport(w io.Writer, r *restore.Result, from *sourc
 		knownMs := max(r.Manifest.AtMs, r.NewestCopyMs, from.copied.CurrentAt.UnixMilli())
 		fmt.Fprintf(w, "The restore cannot know what happened after %s. Repeat any later erasure, ban or other protection.\n",
 			terminal.FormatTime(knownMs))
+	}
+}
+
+// printAccess says who can see the restored board, and what could show it to more people.
+func printAccess(w io.Writer, r *restore.Report) {
+	fmt.Fprintln(w, r.Access)
+	if !r.Access.Private {
+		return
+	}
+	fmt.Fprintln(w, "  That can include people who came after the backup. To list the names, run: placed ctl people list")
+	fmt.Fprintln(w, "  A start with --private=false, or with another --auth, changes who can see the board.")
+	if r.PlanWidensAccess {
+		fmt.Fprintln(w, "  A planned change will show all restored tiles to more people. "+
+			"To check that, run: placed ctl settings plan list")
 	}
 }
 
