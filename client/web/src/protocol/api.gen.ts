@@ -1030,6 +1030,7 @@ export type DeskOverview = {
     readonly open_reports: number;
     readonly jobs_running: number;
     readonly settings: SettingsRecord;
+    readonly access?: Access;
     /** @description Empty if the board is open or the plan froze it. */
     readonly frozen_by: string;
     readonly frozen_why: string;
@@ -1238,6 +1239,16 @@ export type Status = {
     readonly warnings: readonly string[];
     readonly backup?: BackupStatus;
     readonly upgrade?: UpgradeReport;
+    readonly access?: Access;
+};
+export type Access = {
+    /** @description Only the players can see the board. Otherwise everybody can. */
+    readonly private: boolean;
+    /**
+     * @description Who is signed in, or can sign in. docs/sign-in.md explains the values.
+     * @enum {string}
+     */
+    readonly players: "anybody" | "accounts" | "room_code" | "accounts_with_code" | "invited_and_visitors" | "invited_and_named" | "invited" | "external";
 };
 export type BackupStatus = {
     /** @description The node has found a complete copy of its board in the backup. */

@@ -1,6 +1,7 @@
 // The host's choice of who may join: anybody, people with the room code, or the guests on a list.
 
 import { h, t } from "../../app.js";
+import { accessSentence, losesNames } from "./access.ts";
 import type { Desk } from "./desk.ts";
 import { hint, question, warning, type Child } from "./widgets.ts";
 
@@ -19,7 +20,8 @@ export function joiningChoice(desk: Desk, code: string): Child[] {
   const mode = desk.settings.sign_in;
   const flag = h("code", {}, `--auth ${mode}`);
   if (!hostDecides(mode)) {
-    return [warning(t(mode === "invite" ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere"), " ", flag)];
+    const reason = t(mode === "invite" ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
+    return [accessSentence(desk), warning(reason, " ", flag)];
   }
   const current = needsInvites(desk) ? "list" : code ? "code" : "anybody";
   const buttons = CHOICES.map((choice) => {
@@ -28,11 +30,11 @@ export function joiningChoice(desk: Desk, code: string): Child[] {
     return button;
   });
   const choices = h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons);
-  const losesNames = mode !== "accounts" && !desk.settings.keep_names;
   return [
     choices,
+    accessSentence(desk),
     hint(t(`desk.joining.${current}Effect`)),
-    current === "list" && losesNames ? warning(t("desk.joining.namesNotKept")) : "",
+    current === "list" && losesNames(desk) ? warning(t("desk.joining.namesNotKept")) : "",
     mode === "accounts" && current !== "list" ? warning(t("desk.joining.flagAccounts"), " ", flag) : "",
     current === "code" ? h("p", { class: "desk-code" }, code) : "",
   ];
@@ -53,5 +55,6 @@ async function save(desk: Desk, choice: Choice, code: string): Promise<void> {
   if (choice === "anybody" && code !== "") await desk.server.send("POST", "room", { on: false });
   const byList = choice === "list";
   if (byList !== needsInvites(desk)) await desk.save({ patch: { invites_only: byList } });
+  else await desk.server.refresh(); // the summary says who can see the board
   desk.showSaved();
 }

@@ -2,6 +2,7 @@
 
 import { h, leftWords, numberText, t } from "../../app.js";
 import type { Activity, BackupStatus } from "../../protocol/api.gen.ts";
+import { accessSentence } from "./access.ts";
 import { afterClosing } from "./after-closing.ts";
 import type { Desk } from "./desk.ts";
 import { messageOf } from "./server.ts";
@@ -25,6 +26,7 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
     ]),
     keyed(stack(), () => problems(desk), () => problems(desk).map((text) => warning(text))),
     ...(desk.isHost ? [hostButtons(desk), afterClosing(desk)] : []),
+    keyed(stack(), () => summary().access, () => [accessSentence(desk)]),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
     keyed(h("div"), () => health(desk), () => health(desk).map((line) => hint(line))),
   ];

@@ -3,6 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import { searchForm } from "../../page/base/typed.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
+import { uninvitedPlayers } from "./access.ts";
 import { bansSection } from "./bans.ts";
 import { blockedWordsSection } from "./blocked-words.ts";
 import type { Desk } from "./desk.ts";
@@ -36,7 +37,7 @@ export function peopleTab(desk: Desk): Part {
     bans.element.setAttribute("open", "");
     return group(playersSection(desk), playerGroupsSection(desk), timingSection(desk), bans);
   }
-  const key = () => [desk.revision, needsInvites(desk), desk.settings.keep_names];
+  const key = () => [desk.revision, needsInvites(desk), desk.settings.keep_names, desk.server.summary.access];
   const loaded = <T>(title: string, path: string, build: (desk: Desk, answer: T) => Child[]) =>
     section(title, () => "", () => [desk.load<T>(path, (answer) => build(desk, answer))], key);
   const only = (modes: string[], part: Part) => (modes.includes(desk.settings.sign_in ?? "open") ? [part] : []);
@@ -64,7 +65,7 @@ function guestLink(desk: Desk, { link }: Room): Child[] {
 }
 
 function joining(desk: Desk, { code }: Room): Child[] {
-  return [...joiningChoice(desk, code), needsInvites(desk) ? guestListForm(desk) : ""];
+  return [...joiningChoice(desk, code), needsInvites(desk) ? guestListForm(desk) : "", ...uninvitedPlayers(desk)];
 }
 
 function moderators(desk: Desk, all: Invite[]): Child[] {

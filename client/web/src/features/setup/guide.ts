@@ -47,7 +47,7 @@ const TIMES: Form = {
   key: ({ settings }) => [nextOpening(settings)?.at_ms, nextClosing(settings)?.at_ms],
 };
 const GROWTH: Form = { build: (desk) => [growthButton(desk), plannedList(desk)], key: (desk) => desk.settings.plan };
-const GUESTS: Form = { build: guests, key: (desk) => [desk.revision, needsInvites(desk)] };
+const GUESTS: Form = { build: guests, key: (desk) => [desk.revision, needsInvites(desk), desk.server.summary.access] };
 
 const STAGES: readonly Stage[] = [
   { name: "identity", title: "setup.identity", forms: [{ build: identity, key: identityKey }] },

@@ -1,0 +1,39 @@
+// Who can see the board and paint. The server decides that (board/access.go), and the desk puts it into words.
+
+import { h, t } from "../../app.js";
+import type { PeoplePage } from "../../protocol/api.gen.ts";
+import type { Desk } from "./desk.ts";
+import { inviteName } from "./links.ts";
+import { pages, type Page } from "./lists.ts";
+import { signOutButton } from "./person.ts";
+import { hint, item, type Child } from "./widgets.ts";
+
+/** Says in one sentence who can see the board, and who can paint. */
+export function accessSentence(desk: Desk): Child {
+  const { access } = desk.server.summary;
+  if (access === undefined) return ""; // an older node has answered
+  const visibility = access.private ? "private" : "public";
+  const sentence = access.players === "anybody"
+    ? t(`desk.access.${visibility}Anybody`)
+    : t(`desk.access.${visibility}`, { players: t(`desk.audience.${access.players}`) });
+  return h("p", {}, sentence);
+}
+
+/** Lists the players who stay although they are not on the guest list, each with a button that signs them out. */
+export function uninvitedPlayers(desk: Desk): Child[] {
+  const players = desk.server.summary.access?.players;
+  if (players !== "invited_and_named" && players !== "invited_and_visitors") return [];
+  const read = ({ people, next = "" }: PeoplePage): Page => ({
+    rows: people.map(inviteName).map((name) => item(name, [], signOutButton(desk, name))),
+    next,
+    none: t(next ? "desk.noPlayersYet" : "desk.uninvited.none"),
+  });
+  return [
+    h("strong", {}, t("desk.uninvited")),
+    pages(desk, (page) => `people?${new URLSearchParams({ invited: "false", page })}`, read),
+    losesNames(desk) ? hint(t("desk.uninvited.incomplete")) : "",
+  ];
+}
+
+/** Whether players only use their names without owning them, so that the board has no list of those names. */
+export const losesNames = ({ settings }: Desk): boolean => settings.sign_in !== "accounts" && !settings.keep_names;
