@@ -156,7 +156,7 @@ test-sim: ## the simulation over 1500 seeds, and its mutants
 	PLACED_SIM_SEEDS=$${PLACED_SIM_SEEDS:-1500} .ci/sim
 
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
-SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel|TestRehearsalFinishesARemoval|TestScenes.*)$$
+SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel|TestAccessSurvives|TestRehearsalFinishesARemoval|TestScenes.*)$$
 
 # The race detector needs cgo. With this tag, Pebble still uses the zstd of a release, and not a C library that is slow to compile.
 RACE := -race -tags pebblegozstd

@@ -98,9 +98,9 @@ func startPlaced(t *testing.T, args ...string) *testNode {
 			t.Fatalf("placed ended with code %d: %s", code, s.stderr.String())
 		default:
 		}
-		out := s.stdout.String()
+		out, _, hasAdminURL := strings.Cut(s.stdout.String(), "\n  sessions ") // this line follows the admin URL
 		urls := printedURL.FindAllString(out, -1)
-		if len(urls) < 2 || !strings.Contains(out, "\n  sessions ") { // this line follows the admin URL
+		if len(urls) < 2 || !hasAdminURL {
 			return false
 		}
 		s.board, s.admin = urls[0], urls[len(urls)-1]
