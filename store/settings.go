@@ -1,8 +1,11 @@
 package store
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 )
@@ -44,4 +47,19 @@ func ReadSettings(ctx context.Context, st Journals, from uint64) ([]board.Settin
 		records = append(records, r)
 	}
 	return records, nil
+}
+
+// RestoredWhy begins the reason of the version with which a restore records itself. A colon and a note may follow.
+const RestoredWhy = "restored"
+
+// RecordsRestore reports whether a version of the settings is the record of a restore. In all releases, that record
+// has the reason RestoredWhy, and the same values as the previous version.
+func RecordsRestore(previous, version board.SettingsRecord) bool {
+	if word, _, _ := strings.Cut(version.Why, ":"); word != RestoredWhy {
+		return false
+	}
+	previous.Version = version.Version
+	before, _ := json.Marshal(previous.Settings) // settings always encode
+	after, _ := json.Marshal(version.Settings)
+	return bytes.Equal(before, after)
 }

@@ -165,6 +165,9 @@ func (w *Writer) advance(wallMs int64) {
 			continue
 		}
 		w.sealed = w.newRecord(wallMs, next, m.By, m.Why)
+		if store.RecordsRestore(w.rules.Record, w.sealed) { // a person's note must not pass for a restore
+			w.sealed.Why = toShortLine("note: "+m.Why, board.WhyBytesMax)
+		}
 		value, err := store.EncodeSettings(w.sealed)
 		if err != nil {
 			w.answerOldest(board.SettingsRecord{}, err)

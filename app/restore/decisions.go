@@ -146,7 +146,11 @@ func estimateDecisions(ctx context.Context, st store.Store, newest board.Setting
 	for version := newest.Version - 1; version > 0 && whyBeginsWith(dated, restoredWord); version-- {
 		// An unreadable version normally leaves dated zero, which ends the loop. The estimate is then time 0.
 		// So any decision of another board counts as newer.
-		dated, _ = settingsAt(ctx, st, version)
+		previous, err := settingsAt(ctx, st, version)
+		if err == nil && !store.RecordsRestore(previous, dated) {
+			break // a person has given that reason
+		}
+		dated = previous
 	}
 	newest.AtMs = dated.AtMs
 	decisions := decisionsBySetting{}

@@ -43,7 +43,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"time"
 
@@ -57,7 +56,7 @@ import (
 // A restore or a reset records itself as a new version in the history of the settings. Every version gives its reason
 // in the field Why, and these words begin that reason. If settings are kept, a second version follows (see keptWhy).
 const (
-	restoredWord = "restored"
+	restoredWord = store.RestoredWhy
 	resetWord    = "reset"
 )
 
@@ -222,7 +221,7 @@ func formatWhy(word, why string) string {
 }
 
 // whyBeginsWith reports whether a version's Why begins with word, which is restoredWord or resetWord.
-// In all releases, that word is the only sign that a restore or a reset has made the version.
+// A person can give the same reason, but not to version 1. For later versions, see store.RecordsRestore.
 func whyBeginsWith(r board.SettingsRecord, word string) bool {
 	first, _, _ := strings.Cut(r.Why, ":")
 	return first == word
@@ -231,12 +230,20 @@ func whyBeginsWith(r board.SettingsRecord, word string) bool {
 // LastRestoredAtMs returns when a board was last restored, or 0.
 // history has all versions of its settings, oldest first.
 func LastRestoredAtMs(history []board.SettingsRecord) int64 {
-	for _, r := range slices.Backward(history) {
-		if whyBeginsWith(r, restoredWord) {
-			return r.AtMs
-		}
+	if i := lastRestoreIn(history); i >= 0 {
+		return history[i].AtMs
 	}
 	return 0
+}
+
+// lastRestoreIn returns the index of the version that records the last restore, or -1.
+func lastRestoreIn(history []board.SettingsRecord) int {
+	for i := len(history) - 1; i > 0; i-- {
+		if store.RecordsRestore(history[i-1], history[i]) {
+			return i
+		}
+	}
+	return -1
 }
 
 // PrepareReset prepares an empty board with a new epoch and these settings. The caller holds the directory's lock, and
