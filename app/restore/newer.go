@@ -86,11 +86,18 @@ func (n *newerBoards) addReplacedDir(ctx context.Context, dir backup.DataDir, re
 		report.addUnreadable("the replaced board", err)
 		return
 	}
-	if _, err := st.Meta(ctx); errors.Is(err, store.ErrNotFound) { // a node has failed before it created a board
+	if hasNoBoard(ctx, st) { // a node has failed before it created a board
 		_ = st.Close()
 		return
 	}
 	n.boards = append(n.boards, newerBoard{Store: st, isReplaced: true, isUnchanged: st.Unchanged()})
+}
+
+// hasNoBoard reports whether a store has neither metadata nor settings. If it lacks only the metadata, it is damaged.
+func hasNoBoard(ctx context.Context, st store.Store) bool {
+	_, metaErr := st.Meta(ctx)
+	settings, err := st.Head(ctx, store.Settings())
+	return errors.Is(metaErr, store.ErrNotFound) && err == nil && settings.Version == 0
 }
 
 // addReplacedStore opens the board that Request.Replaced finds. It does nothing in an exact restore.
