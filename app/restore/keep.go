@@ -181,9 +181,7 @@ func (k *keeper) runOffline(ctx context.Context) error {
 	config.Store, config.Logger, config.Metrics = k.target, k.log, prometheus.NewRegistry()
 	system, err := actors.Start(ctx, config)
 	if err != nil {
-		// Only report the failure, because returning it could block all later restores:
-		//  1. A reset that fails here leaves its unfinished target in the data directory.
-		//  2. Each later restore first calls Finish for that target, and so fails here too.
+		// Only report the failure. Otherwise the only way to restore this backup would be Exact, which keeps nothing.
 		k.report.addLossf("The restored or reset board does not start, so it may lack newer moderation: %v.", err)
 		return ctx.Err()
 	}

@@ -101,7 +101,7 @@ type Result struct {
 //   - The restore reads a replaced board without the mark. That board may have protections that the bucket lacks.
 //     completeTargetIn clears the mark.
 func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {
-	earlier, err := Finish(ctx, req.Dir, req.Log) // an earlier restore or reset may have been interrupted
+	earlier, err := finishOrCancel(ctx, req.Dir, req.Log) // an earlier restore or reset may have been interrupted
 	if err != nil {
 		return r, err
 	}
@@ -280,7 +280,34 @@ func Finish(ctx context.Context, dir backup.DataDir, log *slog.Logger) (r Result
 		var newer newerBoards
 		newer.addReplacedDir(ctx, dir, &r.Report, log)
 		defer func() { err = errors.Join(err, newer.close()) }()
-		return newer.completeTargetIn(ctx, draft, &r.Report, log)
+		if err := newer.completeTargetIn(ctx, draft, &r.Report, log); err != nil {
+			return draftError{err}
+		}
+		return nil
 	})
 	return r, err
+}
+
+// draftError says why Finish cannot complete a draft. The directory's board is still in its place.
+type draftError struct{ cause error }
+
+func (e draftError) Error() string {
+	return e.cause.Error() + ". If this error lasts, delete that folder to keep the old board, or restore a backup"
+}
+
+func (e draftError) Unwrap() error { return e.cause }
+
+// finishOrCancel is like Finish, but deletes a draft that it cannot complete, because that draft would block every
+// restore. No protection is lost: the directory's board still has them all.
+func finishOrCancel(ctx context.Context, dir backup.DataDir, log *slog.Logger) (Result, error) {
+	r, err := Finish(ctx, dir, log)
+	failure, isOfDraft := errors.AsType[draftError](err)
+	if !isOfDraft || ctx.Err() != nil {
+		return r, err
+	}
+	log.Warn("an earlier reset cannot be finished, so the restore cancels it", "error", failure.cause)
+	if err := dir.DiscardDraft(); err != nil {
+		return Result{}, err
+	}
+	return Finish(ctx, dir, log)
 }

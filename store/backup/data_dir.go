@@ -92,6 +92,15 @@ func (d DataDir) Finish(ctx context.Context, log *slog.Logger, complete func(dir
 	return r, d.rename(d.ready(), d.Board())
 }
 
+// DiscardDraft marks the draft as incomplete, so that the next Finish deletes it. It needs the lock.
+func (d DataDir) DiscardDraft() error {
+	incomplete, err := scratch.At(d.restoring()).Fresh()
+	if err != nil {
+		return err
+	}
+	return d.rename(d.draft(), incomplete)
+}
+
 func (d DataDir) hasStaged() bool { return exists(d.draft()) || exists(d.ready()) }
 
 // makeReady lets the complete board in dir take the current board's place in the continuous backup, and renames it.
