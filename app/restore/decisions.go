@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -125,17 +126,22 @@ func readDecisions(ctx context.Context, st store.Store) (decisionsBySetting, err
 	if err != nil {
 		return nil, err
 	}
+	return decisionsIn(history, stored), nil
+}
+
+// decisionsIn returns the known decisions after the last version in history. stored is from readDecisionsRows.
+func decisionsIn(history []board.SettingsRecord, stored map[string]decisionsBySetting) decisionsBySetting {
 	decisions := decisionsBySetting{}
 	var before board.SettingsRecord // empty at first, so the plans and non-zero values of version 1 count as decisions
 	for _, version := range history {
 		if fromRow := stored[decisionsRowKey(&version).Key]; fromRow != nil {
-			decisions = fromRow // a restore has stored all known decisions as of this version
+			decisions = maps.Clone(fromRow) // a restore has stored all known decisions as of this version
 		} else {
 			decisions.addVersion(&before, &version)
 		}
 		before = version
 	}
-	return decisions, nil
+	return decisions
 }
 
 // estimateDecisions is the fallback for readDecisions if a board's history is damaged. Each setting with plans or with

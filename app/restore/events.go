@@ -68,6 +68,9 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, services *app.Offline) er
 	if err != nil {
 		return err
 	}
+	if current := events[len(events)-1]; k.closedEarlierMs != 0 && current.startMs >= k.closedEarlierMs {
+		k.noteEndedAgain(current.number - 1)
+	}
 	starts := k.readEventStarts(ctx)
 	allCorrections := services.People.Corrections.All() // the backup's own corrections, and the kept ones
 	hidesOrShows := lastHideOrShowByStart(allCorrections, starts)
@@ -136,20 +139,24 @@ func (k *keeper) endAndHide(
 	ctx context.Context, services *app.Offline, e event, original corrections.Correction,
 ) error {
 	if e.endJob == "" {
+		k.triedToEndEvent = true
 		if err := endEvent(ctx, services, e.number, original.By); err != nil {
 			return err
 		}
-		k.endedEvent = true
 		k.finishModeration(ctx, services) // waits for the end job to clear the board
-		k.report.addNotef("Event %d is hidden, and the backup is from before its end. "+
-			"So the restore has ended it again, and the board is empty. "+
-			"To go on with that event instead, make it public with placed ctl event show %[1]d, "+
-			"and repeat the restore.", e.number)
+		k.noteEndedAgain(e.number)
 	}
 	// Start from all that hosts have corrected about the event, so that a corrected title is kept too.
 	correction := services.People.Corrections.EventCorrection(original.EndJob)
 	correction.Hidden = new(true)
 	return services.Moderation.CorrectEvent(ctx, e.number, correction, original.By, hiddenAgainWhy)
+}
+
+func (k *keeper) noteEndedAgain(number int) {
+	k.report.addNotef("Event %d is hidden, and the backup is from before its end. "+
+		"So the restore has ended it again, and the board is empty. "+
+		"To go on with that event instead, make it public with placed ctl event show %[1]d, "+
+		"and repeat the restore.", number)
 }
 
 // endEvent ends the current event. It retries conflicts for up to endTimeout.
@@ -170,7 +177,7 @@ func endEvent(ctx context.Context, services *app.Offline, number int, by string)
 // noteUnusedCorrections reports each kept correction that matches no finished event of the target.
 // It skips corrections from before the target was created, because a reset has deleted their events.
 func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
-	if !k.endedEvent {
+	if !k.triedToEndEvent { // after a failed end, the report has a loss instead
 		events = events[:len(events)-1] // the current event is not finished
 	}
 	for _, c := range k.keptCorrections {

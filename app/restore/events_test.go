@@ -26,8 +26,8 @@ func TestTheStartOfAnOldCorrectionComesFromItsJob(t *testing.T) {
 	}
 }
 
-// hideFirstEvent ends the first event of a stopped board, and hides it.
-func hideFirstEvent(t *testing.T, st store.Store) {
+// withServices runs a stopped board while it calls use.
+func withServices(t *testing.T, st store.Store, use func(*app.Offline)) {
 	t.Helper()
 	config := actors.DefaultConfig()
 	config.Node = actors.Node{ID: 1, Address: ownerAddress, Incarnation: 1}
@@ -41,10 +41,25 @@ func hideFirstEvent(t *testing.T, st store.Store) {
 	})
 	must(t, err)
 	defer services.Close()
+	use(services)
+}
+
+// firstCorrection returns what hosts have corrected about the first event of a stopped board.
+func firstCorrection(t *testing.T, st store.Store) (c board.EventCorrection) {
+	t.Helper()
+	events, err := readEvents(t.Context(), st)
+	must(t, err)
+	withServices(t, st, func(s *app.Offline) { c = s.People.Corrections.EventCorrection(events[0].endJob) })
+	return c
+}
+
+// hideFirstEvent ends the first event of a stopped board, and hides it.
+func hideFirstEvent(t *testing.T, st store.Store) {
+	t.Helper()
 	var hiding corrections.Correction
 	hiding.By = "op"
 	k := keeper{report: &Report{}}
-	must(t, k.endAndHide(t.Context(), services, event{number: 1}, hiding))
+	withServices(t, st, func(s *app.Offline) { must(t, k.endAndHide(t.Context(), s, event{number: 1}, hiding)) })
 }
 
 // Ending the hidden event removes the kept plan, so the restore adds it twice. The operator must read of one plan.

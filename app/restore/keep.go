@@ -40,7 +40,8 @@ type keeper struct {
 	droppedJobs      map[uint64]bool          // the newer clears and stamps, which are not kept, by numeric job ID
 	backupIsPrivate  bool                     // the target was private before keepSettings
 	reopened         bool                     // the target is open, although a newer board is closed
-	endedEvent       bool                     // the restore has ended the target's current event
+	triedToEndEvent  bool                     // the restore has begun to end the target's current event
+	closedEarlierMs  int64                    // when an interrupted attempt closed the board to end an event, or 0
 }
 
 // keepProtections copies the protections of the newer boards to the target. Then it runs the target without a server,
@@ -61,6 +62,9 @@ func keepProtections(
 	if err != nil {
 		return err
 	}
+	if err := k.resume(ctx); err != nil {
+		return fmt.Errorf("read the settings of the backup: %w", err)
+	}
 	// The settings must be right before the board runs, because a running board carries out overdue plans.
 	if err := k.keepSettings(ctx); err != nil {
 		return fmt.Errorf("keep the newer settings: %w", err)
@@ -80,9 +84,10 @@ func keepProtections(
 	if err := k.runOffline(ctx); err != nil {
 		return err
 	}
-	if k.endedEvent {
+	if k.triedToEndEvent {
 		// In order to hide the current event, runOffline had to end that event.
 		// Ending an event closes the board, and removes the protected areas and some plans, even the kept ones.
+		// That comes first, so it may have happened even if the end has failed.
 		return k.keepSettingsAgain(ctx)
 	}
 	if k.reopened {
