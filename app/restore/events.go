@@ -58,6 +58,7 @@ func readEvents(ctx context.Context, st store.Store) ([]event, error) {
 }
 
 // keepHiddenEvents hides each event of the target that a host has hidden and has not made public again.
+// It also keeps the corrected titles.
 // keepPeople has copied the newer corrections already. But a correction has no effect if it names an end job that
 // the target lacks.
 //
@@ -74,11 +75,12 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, services *app.Offline) er
 	starts := k.readEventStarts(ctx)
 	allCorrections := services.People.Corrections.All() // the backup's own corrections, and the kept ones
 	hidesOrShows := lastHideOrShowByStart(allCorrections, starts)
+	titles := lastTitleByStart(allCorrections, starts)
+	countsAsKept := map[int]bool{} // by the event's number
 	for _, e := range events {
 		lastHideOrShow, ok := hidesOrShows[e.startMs] // a correction whose Hidden is not nil
 		mustBeHidden := ok && *lastHideOrShow.Hidden
-		correctsEvent := func(c corrections.Correction) bool { return c.EndJob == e.endJob }
-		countsAsKept := slices.ContainsFunc(k.keptCorrections, correctsEvent)
+		countsAsKept[e.number] = k.hasKeptCorrection(e.endJob)
 		isHidden := history.Event{EndJob: e.endJob}.Hidden(services.People.Corrections)
 		if mustBeHidden && !isHidden {
 			err := k.endAndHide(ctx, services, e, lastHideOrShow)
@@ -86,14 +88,27 @@ func (k *keeper) keepHiddenEvents(ctx context.Context, services *app.Offline) er
 				k.report.addLossf("Event %d was hidden, and is public again: %v. "+
 					"End it if it is not over, and hide it.", e.number, err)
 			}
-			countsAsKept = err == nil
-		}
-		if countsAsKept {
-			k.report.Counts[HiddenEvents]++
+			countsAsKept[e.number] = err == nil
 		}
 	}
 	k.noteUnusedCorrections(events, starts)
+
+	events, err = readEvents(ctx, k.target) // one more event may have finished
+	if err != nil {
+		return err
+	}
+	for _, e := range events[:len(events)-1] {
+		isRenamed := k.keepTitle(ctx, services, e, titles[e.startMs], starts)
+		if isRenamed || countsAsKept[e.number] {
+			k.report.Counts[HiddenEvents]++
+		}
+	}
 	return ctx.Err()
+}
+
+// hasKeptCorrection reports whether keepPeople has copied a correction that names an end job.
+func (k *keeper) hasKeptCorrection(endJob string) bool {
+	return slices.ContainsFunc(k.keptCorrections, func(c corrections.Correction) bool { return c.EndJob == endJob })
 }
 
 // eventStarts has the startMs of each event of the newer boards, by the ID of the event's end job.
@@ -122,10 +137,16 @@ func (starts eventStarts) of(c corrections.Correction) (startMs int64, known boo
 
 // lastHideOrShowByStart returns the newest correction that hides or shows each event, by the event's start.
 func lastHideOrShowByStart(all []corrections.Correction, starts eventStarts) map[int64]corrections.Correction {
+	return lastByStart(all, starts, func(c corrections.Correction) bool { return c.Hidden != nil })
+}
+
+func lastByStart(
+	all []corrections.Correction, starts eventStarts, matches func(corrections.Correction) bool,
+) map[int64]corrections.Correction {
 	newest := map[int64]corrections.Correction{}
 	for _, c := range all {
 		startMs, known := starts.of(c)
-		if known && c.Hidden != nil && c.AtMs >= newest[startMs].AtMs {
+		if known && matches(c) && c.AtMs >= newest[startMs].AtMs {
 			newest[startMs] = c
 		}
 	}
@@ -187,10 +208,7 @@ func (k *keeper) noteUnusedCorrections(events []event, starts eventStarts) {
 			return e.endJob == c.EndJob || hasSameStart
 		}
 		switch {
-		case slices.ContainsFunc(events, concerns):
-			// The target has this event, so there is no note.
-			// Known gap: the target may have ended this event with a different end job. The correction then applies only
-			// if the restore hides the event again. Otherwise a new title, for example, is lost without a note.
+		case slices.ContainsFunc(events, concerns): // the target has this event
 		case c.AtMs <= k.meta.CreatedAtMs: // the correction is from before a reset
 		case !known && c.Hidden != nil && *c.Hidden:
 			k.report.addLossf("Event %d was hidden, and the restore cannot tell if the backup has that event.",
