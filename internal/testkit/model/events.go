@@ -20,6 +20,8 @@ type correction struct {
 	event
 	title  string
 	hidden bool
+
+	onlyRenames bool // a restore has kept the title, so hidden is no new decision
 }
 
 // corrected returns the newest correction of an event, or the zero value.
@@ -55,7 +57,7 @@ func (g *game) correct(e event, hidden bool) {
 	if number == 0 {
 		return
 	}
-	c := correction{e, fmt.Sprint("Title ", g.number(g.now)), hidden}
+	c := correction{event: e, title: fmt.Sprint("Title ", g.number(g.now)), hidden: hidden}
 	g.tell("call event %d %q (hidden: %t)", number, c.title, hidden)
 	_, done := send(g, !g.held, func() (board.FinishedEvent, error) {
 		return g.admin.CorrectEvent(g.ctx, number, board.EventCorrection{Title: &c.title, Hidden: &hidden}, "")

@@ -18,7 +18,7 @@ func (g *game) restoreHistory(backup snapshot, newer history) {
 		g.endEvent()
 		keepSettings()
 	}
-	g.keepEventsHidden()
+	g.keepCorrections(newer)
 }
 
 // keepDecisions keeps the rollbacks that mean the same on this board, and the undos of the jobs that it has.
@@ -51,18 +51,23 @@ func (g *game) keepGroupDecisions(newer history, backupAt int64) {
 	}
 }
 
-// newestCorrection returns the newest correction of any event with this start, or the zero value.
+// newestCorrection returns the newest hiding or showing of any event with this start, or the zero value.
 func (m *model) newestCorrection(start int64) correction {
-	return last(filter(m.corrections, func(c correction) bool { return c.start == start }))
+	return last(filter(m.corrections, func(c correction) bool { return c.start == start && !c.onlyRenames }))
 }
 
-// keepEventsHidden hides each event that was hidden with another ending.
-func (m *model) keepEventsHidden() {
+// keepCorrections hides each event that was hidden with another ending. It also keeps the newest title of any ending,
+// if the newer board shows that title.
+func (m *model) keepCorrections(newer history) {
 	for _, e := range m.finished {
+		named := last(filter(m.corrections, func(c correction) bool { return c.start == e.start }))
 		c := m.newestCorrection(e.start)
 		if c.hidden && !m.corrected(e).hidden {
-			c.event = e
-			m.corrections = append(m.corrections, c)
+			m.corrections = append(m.corrections, correction{event: e, title: m.corrected(c.event).title, hidden: true})
+		}
+		if own := m.corrected(e); own.title != named.title && slices.Contains(newer.finished, named.event) {
+			renamed := correction{event: e, title: named.title, hidden: own.hidden, onlyRenames: true}
+			m.corrections = append(m.corrections, renamed)
 		}
 	}
 }
