@@ -46,6 +46,12 @@ type Flags struct {
 	CassandraServerName   string `placeholder:"NAME" help:"Name to expect in the hosts' certificates (default: the host's name or address)."`
 }
 
+// KeyspaceFlags returns the flags that name the keyspace, for a message that suggests a command.
+func (f *Flags) KeyspaceFlags() string {
+	hosts := strings.Join(f.CassandraHosts, ",")
+	return "--store cassandra --cassandra-hosts " + hosts + " --cassandra-keyspace " + f.CassandraKeyspace
+}
+
 // CheckCassandra validates the flags before anything is written.
 func (f *Flags) CheckCassandra(storeName string) error {
 	if storeName != "cassandra" {

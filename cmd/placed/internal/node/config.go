@@ -68,6 +68,8 @@ type Config struct {
 // Cassandra says how a node reaches Cassandra, if that is its store.
 type Cassandra struct {
 	Open func(context.Context, *slog.Logger, prometheus.Registerer) (store.Store, error)
+	// Flags name the keyspace on a command line, for messages.
+	Flags string
 
 	CertFile, KeyFile, CAFile string // the node warns before these expire
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -26,9 +25,7 @@ func (f *storeFlags) openCassandra(ctx context.Context, stderr io.Writer) (*cass
 }
 
 // serveFlags returns the flags with which placed serves the keyspace.
-func (f *storeFlags) serveFlags() string {
-	return "--store cassandra --cassandra-hosts " + strings.Join(f.CassandraHosts, ",") + " --cassandra-keyspace " + f.CassandraKeyspace
-}
+func (f *storeFlags) serveFlags() string { return f.KeyspaceFlags() }
 
 // boardExistsError says that a restore or an import has left the keyspace as it was.
 func (f *storeFlags) boardExistsError() error {
