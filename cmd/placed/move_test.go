@@ -136,7 +136,7 @@ func TestMoveBetweenStores(t *testing.T) {
 	if format := formatOf(t, keyspace); format == store.FormatVersion {
 		t.Errorf("the keyspace has format %d, so 0.2.0 would serve it and misread the stamp", format)
 	}
-	serve(t, "--data-dir", s.dir).stop() // makes the embedded board the current one again
+	serve(t, "--data-dir", s.dir).stop() // the move is not final yet
 	onCassandra := serve(t, append(keyspace, "--data-dir", s.dir)...)
 	wantOldBoardRefused(t, s.dir)
 	wantSame(onCassandra)

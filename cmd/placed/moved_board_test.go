@@ -1,9 +1,14 @@
 package main
 
 import (
+	"context"
+	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
@@ -25,7 +30,7 @@ func TestOldEmbeddedBoardIsRefused(t *testing.T) {
 	owner := serve(t, "--width=20", "--height=20", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 
 	for _, moveBack := range []func(){
-		func() { serve(t, "--data-dir", old.dir).stop() },
+		func() { wantServedWithWarning(t, old.dir, "--edge-of "+remote) },
 		func() { mustRun(t, "restore", archive, "--yes", "--data-dir", old.dir) },
 	} {
 		serve(t, "--edge-of", remote, "--data-dir", old.dir).stop()
@@ -36,6 +41,92 @@ func TestOldEmbeddedBoardIsRefused(t *testing.T) {
 
 	// An edge may share the directory of its owner, whose board stays current.
 	serve(t, "--edge-of", remote, "--data-dir", owner.dir).stop()
+	wantLacks(t, owner.mustCtl("status").stdout, mayBeOld)
 	owner.stop()
 	mustRun(t, "export", "--data-dir", owner.dir)
+}
+
+const mayBeOld = "this board may be an old copy"
+
+func markIn(dir string) string { return filepath.Join(dir, "board", "MOVED") }
+
+// tryToServe runs a node that should refuse to start.
+func tryToServe(t *testing.T, dir string) result {
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+	defer cancel()
+	return runPlaced(ctx, slices.Concat([]string{"serve", "--data-dir", dir}, freePorts)...)
+}
+
+// wantServedWithWarning checks that the embedded board can be served, and then backed up. Both must name otherStore.
+func wantServedWithWarning(t *testing.T, dir, otherStore string) {
+	t.Helper()
+	s := serve(t, "--data-dir", dir)
+	wantContains(t, s.mustCtl("status").stdout, mayBeOld, otherStore, markIn(dir))
+	wantContains(t, s.stderr.String(), mayBeOld)
+	s.stop()
+	r := runPlaced(t.Context(), "backup", filepath.Join(t.TempDir(), "board.tar"), "--data-dir", dir)
+	if r.code != 0 {
+		t.Errorf("placed backup: %+v", r)
+	}
+	wantContains(t, r.stderr, mayBeOld, otherStore)
+}
+
+// 0.6.0 wrote an empty mark, after a rehearsal as well as after a move.
+func TestAnEmptyMarkWarnsUntilItIsDeleted(t *testing.T) {
+	s := serve(t, "--width=20", "--height=20")
+	wantLacks(t, s.mustCtl("status").stdout+s.stderr.String(), mayBeOld)
+	s.stop()
+	testfile.Write(t, markIn(s.dir), "")
+	wantOldBoardRefused(t, s.dir)
+	for range 2 {
+		wantServedWithWarning(t, s.dir, "with Cassandra")
+	}
+	s = serve(t, "--data-dir", s.dir)
+	if err := os.Remove(markIn(s.dir)); err != nil {
+		t.Fatal(err)
+	}
+	wantLacks(t, s.mustCtl("status").stdout, mayBeOld)
+}
+
+// beginMove returns the move of a new, stopped board, and an archive of that board.
+func beginMove(t *testing.T) (move datadir.Move, archive string) {
+	s := serve(t, "--width=20", "--height=20")
+	s.stop()
+	archive = filepath.Join(t.TempDir(), "board.tar")
+	mustRun(t, "backup", archive, "--data-dir", s.dir)
+	move = datadir.Move{Dir: s.dir, Flags: "--cassandra-keyspace club", Log: datadir.QuietLog(t.Output())}
+	move.Begin()
+	return move, archive
+}
+
+func TestAFinalMarkStopsTheServiceUntilItIsDeleted(t *testing.T) {
+	move, _ := beginMove(t)
+	move.Finish()
+	rehearsal := move
+	rehearsal.Flags = "--cassandra-keyspace spare"
+	rehearsal.Begin()
+	wantExit(t, tryToServe(t, move.Dir), 2, move.Flags, "To move it back", markIn(move.Dir))
+	t.Setenv(notifyVariable, filepath.Join(t.TempDir(), "notify"))
+	wantExit(t, tryToServe(t, move.Dir), exitWrongSetting, move.Flags)
+	if err := os.Remove(markIn(move.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	move.Finish()
+	wantLacks(t, serve(t, "--data-dir", move.Dir).mustCtl("status").stdout, mayBeOld)
+}
+
+// The live board has run since the rehearsal began, and happens to be stopped at the rehearsal's first change.
+func TestAMoveIsNotFinalIfTheBoardWasServedMeanwhile(t *testing.T) {
+	move, _ := beginMove(t)
+	serve(t, "--data-dir", move.Dir).stop()
+	move.Finish()
+	wantServedWithWarning(t, move.Dir, move.Flags)
+}
+
+// The replaced board knows nothing of the erasures in Cassandra.
+func TestARestoreOverAMovedBoardSaysWhatItLacks(t *testing.T) {
+	move, archive := beginMove(t)
+	move.Finish()
+	wantContains(t, restoreOutput(t, archive, "--data-dir", move.Dir), move.Flags, "Repeat any later erasure")
+	wantLacks(t, restoreOutput(t, archive, "--data-dir", move.Dir), "Cassandra")
 }

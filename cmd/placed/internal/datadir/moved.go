@@ -1,58 +1,119 @@
 package datadir
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
 
-	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/store/backup"
 )
 
-// movedFile marks an embedded board that another store has replaced. It is empty, so it fits on a full disk.
+// This file says what the mark on an embedded board means for each command. move.go sets the mark.
+
+// movedFile marks an embedded board that another store has replaced, or may have replaced. It holds a mark as JSON.
 // It lies in the board's folder, so a restore takes it away together with that board.
 const movedFile = "MOVED"
 
-func movedPath(dir string) string { return filepath.Join(backup.DataDir{Dir: dir}.Board(), movedFile) }
-
-// MarkMoved records that the embedded board in dir is out of date. It does nothing if there is none, or if it is in
-// use, as by an owner that shares dir with its edge. It logs a failure.
-func MarkMoved(dir string, log *slog.Logger) {
-	dataDir := backup.DataDir{Dir: dir}
-	if _, err := os.Stat(dataDir.Board()); err != nil {
-		return
-	}
-	lock, err := Lock(dataDir, log)
-	if err == nil {
-		err = errors.Join(os.WriteFile(movedPath(dir), nil, 0o600), lock.Close())
-	}
-	if err != nil && !errors.Is(err, store.ErrLocked) {
-		log.Warn("cannot mark the embedded board as old, so placed backup and placed export may still read it: "+
-			"move it away", "dir", dataDir.Board(), "error", err)
-	}
+// mark is the content of movedFile. An empty file is the zero mark. Release 0.6.0 and a full disk leave such a file.
+type mark struct {
+	Flags string `json:"flags"` // with which placed serves the other store; "" if unknown
+	// Final says that a person has changed the board in Cassandra. Otherwise the move may have been a rehearsal.
+	Final bool `json:"final"`
+	// Served says that a node has since served the embedded board, so backups of that board must work.
+	Served bool `json:"served"`
 }
 
-// MarkCurrent undoes MarkMoved. It logs a failure.
-func MarkCurrent(dir string, log *slog.Logger) {
-	err := os.Remove(movedPath(dir))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+func movedPath(dir string) string { return filepath.Join(backup.DataDir{Dir: dir}.Board(), movedFile) }
+
+// readMark returns the mark, or false if there is none. A damaged mark reads as the zero mark.
+func readMark(dir string) (m mark, found bool) {
+	content, err := os.ReadFile(movedPath(dir))
+	_ = json.Unmarshal(content, &m)
+	return m, !errors.Is(err, fs.ErrNotExist)
+}
+
+// write stores the mark. The caller holds the directory's lock.
+func (m mark) write(dir string) error {
+	content, err := json.Marshal(m)
+	if err != nil {
+		return err
+	}
+	err = safefile.Replace(movedPath(dir), content, safefile.Options{Temp: movedPath(dir) + ".new", ReuseTemp: true})
+	if _, found := readMark(dir); !found {
+		return errors.Join(err, os.WriteFile(movedPath(dir), nil, 0o600)) // an empty file fits on a full disk
+	}
+	return err
+}
+
+// otherUse completes the sentence "The directory has been used ...".
+func (m mark) otherUse() string {
+	if m.Flags == "" {
+		return "with Cassandra or by an edge"
+	}
+	return "with " + m.Flags
+}
+
+// MovedTo returns the flags for the keyspace that has replaced the embedded board in dir.
+// It returns false unless the move is final.
+func MovedTo(dir string) (flags string, isFinal bool) {
+	m, _ := readMark(dir)
+	return m.Flags, m.Final
+}
+
+// CheckServable fails if the embedded board in dir has moved for good.
+func CheckServable(dir string) error {
+	flags, isFinal := MovedTo(dir)
+	if !isFinal {
+		return nil
+	}
+	return fmt.Errorf("the board in %s has moved to Cassandra, and has changed there. "+
+		"To serve it, run placed serve with %s. "+
+		"To move it back, run placed backup with those flags, and then placed restore without them. "+
+		"To serve the old board, which lacks all later tiles, bans and erasures, delete %s", dir, flags, movedPath(dir))
+}
+
+// MovedWarning returns a warning if the embedded board in dir has a mark, and otherwise "".
+func MovedWarning(dir string) string {
+	m, found := readMark(dir)
+	if !found {
+		return ""
+	}
+	return fmt.Sprintf("this board may be an old copy: its data directory has also been used %s. "+
+		"If the board has moved there, stop serving this copy, which lacks all later tiles, bans and erasures. "+
+		"If this is the current board, as after a rehearsal, delete %s", m.otherUse(), movedPath(dir))
+}
+
+// MarkServed records that a node serves the embedded board in spite of its mark, if it has one. It logs a failure.
+// The caller holds the directory's lock.
+func MarkServed(dir string, log *slog.Logger) {
+	m, found := readMark(dir)
+	if !found || m.Served {
+		return
+	}
+	m.Served = true
+	if err := m.write(dir); err != nil {
 		log.Warn("the embedded board is still marked as old, so placed backup may refuse it", "error", err)
 	}
 }
 
-// CheckCurrent fails if the embedded board in dir is marked as out of date.
+// CheckCurrent fails if the embedded board in dir has a mark. It only warns if a node has served that board since.
 // The error recommends flags, with which the command reads the current board.
-func CheckCurrent(dir, flags string) error {
-	_, err := os.Stat(movedPath(dir))
-	if errors.Is(err, fs.ErrNotExist) {
+func CheckCurrent(dir, flags string, stderr io.Writer) error {
+	m, found := readMark(dir)
+	if !found {
 		return nil
 	}
-	if err != nil {
-		return err
+	if m.Served {
+		fmt.Fprintln(stderr, "WARNING:", MovedWarning(dir))
+		return nil
 	}
-	return fmt.Errorf("the embedded board in %s is old: the directory has since been used with Cassandra or by an "+
-		"edge. For the current board, add %s. To read the old one anyway, delete %s", dir, flags, movedPath(dir))
+	return fmt.Errorf("the embedded board in %s is old: the directory has since been used %s. "+
+		"For the current board, add %s. To read the old one anyway, as after a rehearsal, delete %s",
+		dir, m.otherUse(), flags, movedPath(dir))
 }

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -36,15 +35,3 @@ func (n *Node) scheduleBackups(context.Context) error {
 // backupYieldsFor returns how long a backup from Cassandra may yield to placements. The rest of the interval is left
 // for finishing it at full speed, and for sending it.
 func backupYieldsFor(interval time.Duration) time.Duration { return interval / 3 }
-
-// markEmbeddedBoard tells placed backup and placed export whether people play on the board in the data directory.
-// It is the last step, so that a start that fails changes nothing.
-func (n *Node) markEmbeddedBoard(context.Context) error {
-	switch {
-	case n.config.isEdge() || n.config.Store == storeCassandra:
-		datadir.MarkMoved(n.config.DataDir, n.log)
-	case n.config.Store == storePebble:
-		datadir.MarkCurrent(n.config.DataDir, n.log)
-	}
-	return nil
-}

@@ -76,7 +76,7 @@ func (n *Node) legacyAPI(host *transport.LegacyHost) (transport.LegacyAPI, error
 func (n *Node) warnings() []string {
 	return slices.Concat(
 		n.keyWarnings, n.certificates.warnings(), n.webhooks.Warnings(), n.backupWarnings(),
-		n.services.Rankings.Warnings(), n.services.Archive.Warnings(),
+		n.services.Rankings.Warnings(), n.services.Archive.Warnings(), n.movedWarnings(),
 	)
 }
 

@@ -2,11 +2,13 @@ package node
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
+	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -68,6 +70,9 @@ func (n *Node) openOwnStore(ctx context.Context) (store.Store, error) {
 		st, err := datadir.Open(n.config.DataDir, n.config.Memory, n.config.SpareFiles, n.log)
 		if err != nil {
 			return nil, err
+		}
+		if err := datadir.CheckServable(n.config.DataDir); err != nil {
+			return nil, errors.Join(terminal.UsageError(err), st.Close()) // systemd does not retry wrong usage
 		}
 		st.Shared = shared
 		return st, nil

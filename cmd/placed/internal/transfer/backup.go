@@ -59,7 +59,7 @@ func (c *BackupCommand) Run(ctx context.Context, s *terminal.Streams, version Ve
 		st, err := datadir.OpenForBackup(c.DataDir, s.Err)
 		if err == nil {
 			const flags = "--admin " + ctl.DefaultAdminURL + ", or --store cassandra with its flags"
-			if err := datadir.CheckCurrent(c.DataDir, flags); err != nil {
+			if err := datadir.CheckCurrent(c.DataDir, flags, s.Err); err != nil {
 				return errors.Join(err, st.Close())
 			}
 			return saveFrom(st)

@@ -281,7 +281,7 @@ func (c *ExportCommand) source(ctx context.Context, s *terminal.Streams) (export
 	if err != nil {
 		return nil, err
 	}
-	if err := datadir.CheckCurrent(c.DataDir, "--admin "+ctl.DefaultAdminURL); err != nil {
+	if err := datadir.CheckCurrent(c.DataDir, "--admin "+ctl.DefaultAdminURL, s.Err); err != nil {
 		return nil, errors.Join(err, st.Close())
 	}
 	local := &localSource{store: st}

@@ -90,7 +90,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	if err != nil {
 		return err
 	}
-	datadir.MarkMoved(c.DataDir, request.Log)
+	datadir.Move{Dir: c.DataDir, Flags: c.serveFlags(), Log: request.Log}.Begin()
 	fmt.Fprintf(s.Out, "Keyspace %s now holds the backup from %s. Start placed with %s, then run: placed ctl verify\n",
 		c.CassandraKeyspace, terminal.FormatTime(result.Manifest.AtMs), c.serveFlags())
 	if !c.Exact {
@@ -129,9 +129,15 @@ func (c *RestoreCommand) replaceBoard(ctx context.Context, s *terminal.Streams, 
 		return terminal.Confirm(ctx, s, fmt.Sprintf("The board in %s will be replaced by the backup of board %s from %s (%s).",
 			c.DataDir, m.Epoch, terminal.FormatTime(m.AtMs), terminal.FormatBytes(m.Bytes())))
 	}
+	movedTo, hasMoved := datadir.MovedTo(c.DataDir)
 	result, err := restore.IntoDataDir(ctx, request)
 	if err != nil {
 		return err
+	}
+	if hasMoved {
+		result.ReplacedWasUpToDate = false
+		result.Notes = append(result.Notes,
+			"The replaced board had moved to Cassandra ("+movedTo+"). The restore has not read that keyspace.")
 	}
 	fmt.Fprintf(s.Out, "%s now holds the backup from %s. Start placed, then run: placed ctl verify\n",
 		c.DataDir, terminal.FormatTime(result.Manifest.AtMs))
