@@ -60,7 +60,8 @@ func openDemoKeyspace(ctx context.Context, flags cassandraflags.Flags, log *slog
 		ctx, cancel := context.WithTimeout(context.Background(), demoDropTimeout)
 		defer cancel()
 		if err := cassandra.DropKeyspace(ctx, config); err != nil {
-			return fmt.Errorf("%w. To delete the demo's board, run cqlsh -e 'DROP KEYSPACE %s'", err, config.Keyspace)
+			return fmt.Errorf("%w. To delete the demo's board, run %s",
+				err, cassandraflags.DropCommands(config.Keyspace))
 		}
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
@@ -156,7 +157,7 @@ func printHistoryReport(s *terminal.Streams, report *archive.ImportReport, took 
 func (c *ImportCommand) explain(ctx context.Context, err error) error {
 	discard := "placed import --discard --data-dir " + terminal.ShellQuote(c.DataDir)
 	if c.inCassandra() {
-		discard = c.dropCommand()
+		discard = cassandraflags.DropCommands(c.CassandraKeyspace)
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -299,15 +300,12 @@ func badRows(bar *progressBar, out, file io.Writer) func(*archive.RowError) {
 	}
 }
 
-// dropCommand returns the command that removes an unfinished import from Cassandra.
-func (c *ImportCommand) dropCommand() string {
-	return "cqlsh -e 'DROP KEYSPACE " + c.CassandraKeyspace + "'"
-}
-
 // discard removes the store of an unfinished import.
 func (c *ImportCommand) discard(ctx context.Context, s *terminal.Streams) error {
 	if c.inCassandra() {
-		return terminal.Usagef("placed deletes nothing in Cassandra. If the keyspace holds only an unfinished import, remove it: %s", c.dropCommand())
+		return terminal.Usagef("placed deletes nothing in Cassandra. "+
+			"If the keyspace holds only an unfinished import, remove it: %s",
+			cassandraflags.DropCommands(c.CassandraKeyspace))
 	}
 	dir := backup.DataDir{Dir: c.DataDir}.Board()
 	if _, err := os.Stat(dir); err != nil {

@@ -103,5 +103,6 @@ func (k *oldKeyspace) describe(report *restore.Report) string {
 			"Keep that keyspace until you have dealt with the warning below.", k.name)
 	}
 	return fmt.Sprintf("The restore has read the newest protections from the old keyspace %s. "+
-		"Drop that keyspace when you no longer need it.", k.name)
+		"Drop that keyspace when you no longer need it, unless this is a rehearsal. "+
+		"After dropping it, run on every Cassandra node: nodetool clearsnapshot --all -- %[1]s", k.name)
 }
