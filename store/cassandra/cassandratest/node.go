@@ -55,6 +55,8 @@ type Options struct {
 	DataMiB int
 	// PeriodicSync makes the node answer before its disk has the data, as Cassandra does by default.
 	PeriodicSync bool
+	// AutoSnapshot leaves auto_snapshot at its default, so the node keeps a snapshot of each dropped table.
+	AutoSnapshot bool
 	// TLS makes the node require TLS from clients; nil is plain text.
 	TLS *TLS
 	// Disposable tunes a node that is never restarted. It does not sync its files, holds many keyspaces, and rarely times a request out.
