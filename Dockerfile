@@ -1,21 +1,23 @@
 # A container of placed: a static binary, run by a user of its own. Build it in this folder: docker build -t placed .
-FROM golang:1.26-alpine AS build
+FROM golang:1.26-trixie AS build
 # The image ignores the toolchain in go.mod by default. With this, an older image fetches that patch release of Go.
 ENV GOTOOLCHAIN=auto
-# Go asks git for the commit, which placed version prints.
-RUN apk add --no-cache git
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
+# Go asks git for the commit, which placed version prints.
 # A clone that borrows objects from another one is unreadable here, which would fail the build.
 RUN git status >/dev/null 2>&1 || rm -rf .git
 RUN CGO_ENABLED=0 go build -trimpath -ldflags="-s -w -X main.containerListen=:8080" -o /placed ./cmd/placed
 
-FROM alpine:3.22
-# curl is for the health check. Over TLS, BusyBox's wget leaves a zombie process behind each time.
+FROM debian:trixie-slim
+# curl is for the health check. placed needs the certificate authorities for buckets, webhooks and --domain.
+RUN apt-get update && \
+	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates curl && \
+	rm -rf /var/lib/apt/lists/*
 # A new volume gets the owner of the folder on which it is mounted. deploy/compose.yaml mounts one on /backups.
-RUN apk add --no-cache curl && adduser -D -H -u 10001 placed && \
+RUN groupadd --gid 10001 placed && useradd --uid 10001 --gid placed --no-create-home --no-log-init placed && \
 	mkdir /var/lib/placed /backups && chown placed:placed /var/lib/placed /backups
 COPY --from=build /placed /usr/local/bin/placed
 USER 10001:10001

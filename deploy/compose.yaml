@@ -83,7 +83,7 @@ services:
       retries: 5
 
   balancer:
-    image: haproxy:3.2-alpine
+    image: haproxy:3.2
     restart: unless-stopped
     command: [haproxy, -db, -f, /placed.cfg]
     environment:
@@ -117,7 +117,7 @@ services:
     networks: [front]
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:12.1.0 # untested: no Grafana has run with these files
     restart: unless-stopped
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?run ./secrets > .env first}

@@ -194,7 +194,7 @@ func TestContainer(t *testing.T) {
 		t.Errorf("got %d stages, want 2", len(stages))
 	}
 	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readFile(t, "../go.mod"))[1]
-	if stages[0][1] != "golang:"+version+"-alpine" {
+	if stages[0][1] != "golang:"+version+"-trixie" {
 		t.Errorf("built by %s, go.mod wants %s", stages[0][1], version)
 	}
 }
