@@ -22,8 +22,8 @@ type Board struct {
 
 // Copy is a state of a board that can be restored.
 type Copy struct {
-	Epoch string // hexadecimal
-	At    time.Time
+	Epoch string    // hexadecimal
+	At    time.Time // selects this copy in RestoreOptions
 }
 
 // ChoiceError means that an operator has to choose among the boards in a bucket.
@@ -68,13 +68,14 @@ func (c *catalog) describeBoards(ctx context.Context, branches ...*branch) ([]Bo
 	}
 	var described []Board
 	for _, b := range branches {
-		summary, err := c.summary(ctx, b.tip.newestCopy())
+		newest := b.tip.newestCopy()
+		summary, err := c.summary(ctx, newest)
 		if err != nil && !isDamage(err) {
 			return nil, err
 		}
-		board := Board{ID: b.id, Newest: b.tip.newestAt, Summary: summary}
+		board := Board{ID: b.id, Newest: newest.endsAt(), Summary: summary}
 		for _, o := range c.copies(b) {
-			board.Copies = append(board.Copies, Copy{epochOf(o.run), o.at})
+			board.Copies = append(board.Copies, Copy{epochOf(o.run), o.endsAt()})
 		}
 		described = append(described, board)
 	}

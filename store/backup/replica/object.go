@@ -98,6 +98,15 @@ func parseRange(label string) (from, to uint64, _ error) {
 // matchesTag reports whether the object still has the given tag. If the service lists no tags, every tag matches.
 func (o object) matchesTag(tag string) bool { return o.tag == tag || o.tag == "" }
 
+// endsAt returns the time that selects the copy which ends with o. A Periodic reads the board while people play, so
+// its copy may have changes from after o.at. Its positions are milliseconds, and say how long the copy took.
+func (o object) endsAt() time.Time {
+	if !isPeriodic(o.run) {
+		return o.at
+	}
+	return o.at.Add(time.Duration(o.to-o.from) * time.Millisecond)
+}
+
 func byTime(a, b object) int { return cmp.Or(a.at.Compare(b.at), strings.Compare(a.name, b.name)) }
 
 // epochOf returns EPOCH for the run ID EPOCH/RUN.

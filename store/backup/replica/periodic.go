@@ -215,8 +215,9 @@ func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, 
 	if err != nil {
 		return err
 	}
+	tookMs := max(p.config.Now().Sub(at).Milliseconds(), 0)
+	name := nameObject(p.run, at, formatRange(position, position+uint64(tookMs)), kindBase)
 	// The files stay if this fails, because the base may have arrived all the same.
-	name := nameObject(p.run, at, formatRange(position, position), kindBase)
 	_, err = put(ctx, p.config.Bucket, name, bytes.NewReader(content), int64(len(content)))
 	return err
 }

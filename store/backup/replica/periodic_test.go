@@ -360,3 +360,21 @@ func TestPeriodicKeepsACopyOfEachHour(t *testing.T) {
 	s.wantRestored(RestoreOptions{At: start.Add(time.Hour)}, 2, 11)
 	s.wantWholeCopies(1 + 3 + 11) // the first copy, one for each of three hours, and all of the last hour
 }
+
+// A host who goes back to the second before an attack must not get the attack's first tiles.
+func TestPeriodicRestoreHasNothingAfterItsTime(t *testing.T) {
+	s, n := newCluster(t)
+	n.config.Describe = func(context.Context) *Summary { // runs during the copy
+		s.advance(2 * time.Second)
+		s.commit()
+		return nil
+	}
+	n.workAfter(time.Hour)
+	s.wantRestored(RestoreOptions{At: s.clock().Add(-time.Second)}, 1, 1)
+	boards, err := List(t.Context(), s.world, Patience{})
+	s.must(err)
+	s.wantRestored(RestoreOptions{At: boards[0].Copies[1].At}, 2, 2)
+	if got := n.Status().Behind; got != 2*time.Second {
+		t.Errorf("the status is %v behind, want the time since the copy began", got)
+	}
+}

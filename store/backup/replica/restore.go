@@ -65,7 +65,7 @@ func restoreInto(ctx context.Context, b bucket.Bucket, opts RestoreOptions, to t
 		return Restored{}, err
 	}
 	all := c.copies(chosen)
-	isTooNew := func(last object) bool { return !opts.At.IsZero() && last.at.After(opts.At) }
+	isTooNew := func(last object) bool { return !opts.At.IsZero() && last.endsAt().After(opts.At) }
 	copies := slices.DeleteFunc(slices.Clone(all), isTooNew)
 	if len(copies) == 0 {
 		return Restored{}, fmt.Errorf("%s has %w from that time or earlier", b, ErrNoCopy)
@@ -167,7 +167,7 @@ func (c *catalog) explainDamage(ctx context.Context, cause error, copies []objec
 		_, err := c.findParts(ctx, last)
 		if err == nil {
 			return fmt.Errorf("%s: %w. The newest copy without it can be restored with --at %s",
-				c.bucket, cause, last.at.Format(exactTime))
+				c.bucket, cause, last.endsAt().Format(exactTime))
 		}
 		if !isDamage(err) {
 			return fmt.Errorf("%s: %w. The search for an earlier copy failed: %w", c.bucket, cause, err)
