@@ -44,6 +44,17 @@ func (s *testNode) awaitCopyWithoutWarnings() {
 	}
 }
 
+// deleteOldBoard follows the warning that a restored cluster gives after its first copy.
+func (s *testNode) deleteOldBoard(folder string) {
+	s.t.Helper()
+	const warning = "the backup also has the board "
+	s.awaitStatus(warning)
+	wantExit(s.t, runPlaced(s.t.Context(), "test-backup", folder), 1, "--board")
+	_, rest, _ := strings.Cut(s.mustCtl("status").stdout, warning)
+	id, _, _ := strings.Cut(rest, ",")
+	mustRun(s.t, "delete-backup", folder, "--board", id, "--yes")
+}
+
 // TestClusterBackup restores a cluster's backup beside its old keyspace, and then after the loss of a keyspace.
 func TestClusterBackup(t *testing.T) {
 	folder, old, next := t.TempDir(), newKeyspace(t), newKeyspace(t)
@@ -82,6 +93,9 @@ func TestClusterBackup(t *testing.T) {
 		}
 		s.awaitStatus("nobody has changed this board since its restore") // so far, this could be a rehearsal
 		place(t, s.as(carol), client.PostRequest{X: 5, Y: 5, Colour: 5})
+		s.deleteOldBoard(folder)
+		s.stop() // a start lists the bucket at once
+		s = serveFirstNode(t, keyspace, "--data-dir", dir, "--backup-to", folder)
 		s.awaitCopyWithoutWarnings()
 		return output, s
 	}
@@ -89,13 +103,15 @@ func TestClusterBackup(t *testing.T) {
 	wantContains(t, output, "from the old keyspace "+keyspaceIn(old), "erasures: 1", "bans and unbans: 1", "events: 1")
 	wantLacks(t, output, "WARNING")
 	wantLacks(t, output, endOfProtections)
+	bases := filepath.Join(folder, "*", "*", "*.base")
+	before, _ := filepath.Glob(bases)
 	second = first.serveNextNode()
 	second.awaitCopyWithoutWarnings()
 	first.stop()
 	second.awaitCopyWithoutWarnings()
 	second.stop()
-	if bases, _ := filepath.Glob(filepath.Join(folder, "*", "*", "*.base")); len(bases) != 2 {
-		t.Errorf("got %q, want one copy of each keyspace", bases)
+	if after, _ := filepath.Glob(bases); !slices.Equal(after, before) {
+		t.Errorf("got %q, want no copy of an unchanged board after %q", after, before)
 	}
 
 	runCQL(t, "DROP KEYSPACE "+keyspaceIn(next))

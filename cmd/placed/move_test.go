@@ -228,7 +228,10 @@ func TestContinuousBackupIntoCassandra(t *testing.T) {
 	s = serve(t, append(keyspace, "--backup-to", folder)...)
 	ann.URL = s.board
 	place(t, ann, client.PostRequest{X: 1, Y: 0, Colour: 6}) // a restored board sends nothing before its first change
-	s.awaitCopyWithoutWarnings()                             // the backup still has one board
+	s.deleteOldBoard(folder)
+	s.stop() // a start lists the bucket at once
+	s = serve(t, append(keyspace, "--backup-to", folder)...)
+	s.awaitCopyWithoutWarnings()
 	wantContains(t, s.publicBody("/api/v1/tiles/0/0"), "Ann")
 	if status := s.mustCtl("status").stdout; strings.Contains(status, "session key") {
 		t.Errorf("got %s, want no warning about the restored key", status)

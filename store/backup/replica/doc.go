@@ -31,6 +31,7 @@
 //   - A tip is a run that has a copy, and that no other run continues.
 //   - A branch is a tip with the runs that it continues. It has the copies of one board. A bucket usually has one
 //     branch. It gets a second branch if two servers send to it, for example after a disk was cloned.
+//     A restore into Cassandra, or from the copy of a Periodic, also begins a new branch.
 //
 // # Checks and holds
 //

@@ -26,7 +26,7 @@ type findings struct {
 	isSuperseded bool              // another run continues this board's run, so a restore would choose that other run
 	isHeld       bool              // the board may be a rehearsed restore, and must send nothing (see mustHold)
 	hasOtherKeys bool              // the newest copy's keys differ from this node's keys
-	lineage      []pebble.Ancestor // the lineage for the next copy's manifest
+	lineage      []pebble.Ancestor // for the next copy's manifest; empty unless release 0.6.0 began the run
 	others       []Board           // the other boards in the bucket
 }
 
@@ -204,8 +204,6 @@ func (p *Periodic) compareWithBranches(ctx context.Context, result *checkResult)
 	if m != nil {
 		result.lineage = m.Lineage
 		result.hasOtherKeys = !maps.EqualFunc(m.Keys, p.config.Keys, bytes.Equal)
-	} else if err == nil {
-		result.lineage, err = p.firstLineage(ctx, c, branches)
 	}
 	result.isSuperseded = own.hasCopy() // unless the loop finds that the run is a tip
 	for _, b := range branches {
@@ -218,24 +216,4 @@ func (p *Periodic) compareWithBranches(ctx context.Context, result *checkResult)
 		}
 	}
 	return err
-}
-
-// firstLineage returns the lineage for a board's first copy, so that a restored board continues the branch of the board
-// that it replaces. That branch has the same time of creation, and no copy since the restore.
-// The lineage is empty unless exactly one branch matches.
-func (p *Periodic) firstLineage(ctx context.Context, c *catalog, branches []*branch) ([]pebble.Ancestor, error) {
-	var replaced []*branch
-	for _, b := range branches {
-		m, err := c.newestManifest(ctx, b.tip)
-		if err != nil {
-			return nil, err
-		}
-		if m != nil && m.CreatedMs == p.config.Meta.CreatedAtMs && b.tip.newestAt.Before(p.config.RestoredAt) {
-			replaced = append(replaced, b)
-		}
-	}
-	if len(replaced) != 1 {
-		return nil, nil
-	}
-	return c.shortenLineage(c.successorLineage(replaced[0])), nil
 }

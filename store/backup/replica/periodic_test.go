@@ -1,7 +1,9 @@
 package replica
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/pebble"
 )
 
 // clusterNode sends full copies of a server's store, which stands for the keyspace.
@@ -203,25 +206,65 @@ func TestPeriodicLeavesAnotherBoardAlone(t *testing.T) {
 	s.wantRestored(RestoreOptions{Board: n.Status().Board}, 1, 1)
 }
 
-// The board goes to a new keyspace, to the embedded store, and back. It stays one board, whose old copies expire.
-func TestPeriodicContinuesARestoredBoard(t *testing.T) {
-	s, _ := newCluster(t)
-	var n *clusterNode
+// The board goes to a new keyspace, to the embedded store, and back. Each step may be a rehearsal while the real board
+// is stopped. So the earlier board stays, and a restore asks, until the operator deletes one board.
+func TestPeriodicRestoredBoardReplacesNoOther(t *testing.T) {
+	s, n := newCluster(t)
 	for _, isCluster := range []bool{true, false, true} {
+		boards, err := List(t.Context(), s.world, Patience{})
+		s.must(err)
 		s.advance(time.Minute)
 		s = s.takeOver()
-		commits := s.commit()
+		work := func(d time.Duration) { s.must(s.roundAfter(d)) }
 		if isCluster {
 			n = s.addNode()
-			n.workAfter(time.Second)
-		} else {
-			s.copied()
-			commits = s.copied()
+			work = n.workAfter
 		}
-		s.wantRestored(RestoreOptions{}, commits, commits)
+		work(time.Minute)
+		old, err := s.restore(RestoreOptions{}) // an unchanged board sends nothing
+		s.must(err)
+		s.commit()
+		work(time.Minute)
+		work(30 * day)
+		_, err = s.restore(RestoreOptions{})
+		if _, asks := errors.AsType[*ChoiceError](err); !asks {
+			t.Fatalf("got %v, want a choice of boards", err)
+		}
+		s.wantRestored(RestoreOptions{Board: boards[0].ID}, old, old)
+		confirm := func(Board, int) error { return nil }
+		s.must(Delete(t.Context(), s.world, DeleteOptions{Board: boards[0].ID, Confirm: confirm}))
+		s.wantRestored(RestoreOptions{}, old+1, old+1)
 	}
 	n.workAfter((keepDays + 1) * day)
 	s.wantWholeCopies(2)
+}
+
+// Release 0.6.0 let a restored keyspace continue the old one. Such a backup stays one board, whose old copies expire.
+func TestPeriodicKeepsAReleasedLineage(t *testing.T) {
+	s, old := newCluster(t)
+	s.advance(time.Minute)
+	s = s.takeOver()
+	s.commit()
+	n := s.addNode()
+	n.workAfter(0)
+	n.rewriteAsReleased(pebble.Ancestor{Run: old.run, End: uint64(s.clock().UnixMilli())})
+	n = s.addNode()
+	n.workAfter((keepDays + 1) * day)
+	s.wantWholeCopies(2)
+	s.wantRestored(RestoreOptions{}, 2, 2)
+}
+
+// rewriteAsReleased gives the node's newest copy the manifest that release 0.6.0 would have written.
+func (n *clusterNode) rewriteAsReleased(lineage ...pebble.Ancestor) {
+	c, err := readCatalog(n.t.Context(), n.world, Patience{})
+	n.must(err)
+	base := c.run(n.run).newestCopy()
+	m, err := c.manifest(n.t.Context(), base)
+	n.must(err)
+	content, err := json.Marshal(manifest{Format: 1, Lineage: lineage, Keys: m.Keys, Files: m.Files})
+	n.must(err)
+	_, err = put(n.t.Context(), n.world, base.name, bytes.NewReader(content), int64(len(content)))
+	n.must(err)
 }
 
 // A rehearsal must not take over the backup of a stopped cluster. A real restore sends from its first change on.
@@ -247,8 +290,11 @@ func TestPeriodicWaitsForTheFirstChange(t *testing.T) {
 			}
 			endWait(spare, n)
 			s.must(n.Round(t.Context()))
-			if got := n.Status(); got.HeldUnchanged || got.NeedsChange || !got.Newest.Equal(s.clock()) || got.Others != nil {
-				t.Errorf("got %+v, want a new copy of the only board", got)
+			if got := n.Status(); got.HeldUnchanged || got.NeedsChange || !got.Newest.Equal(s.clock()) {
+				t.Errorf("got %+v, want a new copy", got)
+			}
+			if others := n.Status().Others; (others == nil) != (name == "an empty bucket") {
+				t.Errorf("got the other boards %+v, want the old board only if the bucket has it", others)
 			}
 		})
 	}
@@ -292,14 +338,16 @@ func TestPeriodicWaitsOnlyBesideAWholeCopyOfItsBoard(t *testing.T) {
 	}
 }
 
-// A rehearsal on which somebody paints must not hide the cluster that still runs.
+// A rehearsal with release 0.6.0, on which somebody paints, must not hide the cluster that still runs.
 func TestPeriodicNoticesARehearsal(t *testing.T) {
 	s, n := newCluster(t)
 	s.advance(time.Minute)
 	spare := s.takeOver()
 	spare.commit()
-	spare.addNode().workAfter(time.Second)
+	drill := spare.addNode()
+	drill.workAfter(time.Second)
 	s.commit()
+	drill.rewriteAsReleased(pebble.Ancestor{Run: n.run, End: uint64(n.Status().Newest.UnixMilli())})
 	n.workAfter(time.Minute)
 	others := n.Status().Others
 	if len(others) != 1 {

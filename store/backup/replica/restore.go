@@ -90,7 +90,17 @@ func restoreInto(ctx context.Context, b bucket.Bucket, opts RestoreOptions, to t
 	if err != nil {
 		return Restored{}, err
 	}
-	return result, to.replay(ctx, parts.logs, c.successorLineage(chosen))
+	return result, to.replay(ctx, parts.logs, c.restoredLineage(chosen))
+}
+
+// restoredLineage returns the lineage for a store that is restored from a branch.
+// No store continues a cluster's run, because the restore may be a rehearsal (ADR 0046). The lineage then only names
+// that run, so that the store's Sender is held.
+func (c *catalog) restoredLineage(b *branch) []pebble.Ancestor {
+	if isPeriodic(b.tip.id) {
+		return []pebble.Ancestor{{Run: b.tip.id, End: lowestEnd}}
+	}
+	return c.successorLineage(b)
 }
 
 // RestoreNewest restores the newest whole copy of r's board into a directory. It ignores the options At, Board and
@@ -176,7 +186,7 @@ func (c *catalog) explainDamage(ctx context.Context, cause error, copies []objec
 	return fmt.Errorf("%s: %w. No earlier copy can be restored either", c.bucket, cause)
 }
 
-// successorLineage returns the lineage for a store that is restored from a branch. It has the tip's ancestors, the runs
+// successorLineage returns the lineage for a store that continues a branch. It has the tip's ancestors, the runs
 // of the tip's epoch that have no copy, and finally the tip.
 func (c *catalog) successorLineage(b *branch) []pebble.Ancestor {
 	lineage := slices.Clone(b.lineage)

@@ -88,7 +88,7 @@ func otherBoardsWarning(s replica.Status, place string) string {
 	other := s.Others[len(s.Others)-1]
 	return fmt.Sprintf("the backup also has the board %s, with a copy from %s. This server's board is %s. "+
 		"If another server uses the same --backup-to, stop the wrong one. "+
-		"A restore asks for the board until you delete the other. "+
+		"A restore asks for the board until you delete the other, whose copies may keep erased names. "+
 		"To compare them, run: placed restore --list %s",
 		other.ID, terminal.FormatTime(other.Newest.UnixMilli()), s.Board, terminal.ShellQuote(place))
 }
