@@ -40,13 +40,18 @@ type BackupStatus struct {
 	Copied   bool   `json:"copied"`          // the node has found a complete copy of its board in the backup
 	AgeMs    int64  `json:"age_ms"`          // of the newest copy. It grows on an idle board, which does no harm
 	BehindMs int64  `json:"behind_ms"`       // age of the oldest change that no copy has, or how late the check is; else 0
-	Failing  bool   `json:"failing"`         // the copy is much further behind than its interval
+	Failing  bool   `json:"failing"`         // the copy is much further behind than it should be
 	Error    string `json:"error,omitempty"` // why the copy cannot be sent or checked
 
 	Board        string `json:"board,omitempty"`         // its ID in the backup
 	CheckAgeMs   int64  `json:"check_age_ms,omitempty"`  // age of the last check that found the copy complete
 	CheckOverdue bool   `json:"check_overdue,omitempty"` // that check is over five minutes old
 	Waiting      bool   `json:"waiting,omitempty"`       // the board is unchanged since its restore, so the node sends nothing
+
+	// On Cassandra, these fields say what has happened since the newest copy began. They can be a second behind.
+	LacksPlacements uint64 `json:"lacks_placements,omitempty"`
+	LacksClosing    bool   `json:"lacks_closing,omitempty"`
+	LacksDecisions  bool   `json:"lacks_decisions,omitempty"` // changed settings, or a protection such as a ban
 }
 
 // Violation is one broken invariant found by "placed ctl verify".

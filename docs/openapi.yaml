@@ -4946,12 +4946,15 @@ components:
         copied: {type: boolean, description: The node has found a complete copy of its board in the backup.}
         age_ms: {type: integer, format: int64, description: "Age of the newest copy. It grows on an idle board, which does no harm."}
         behind_ms: {type: integer, format: int64, description: "Age of the oldest change that no copy has, or how late the check is; else 0."}
-        failing: {type: boolean, description: The copy is more than a minute further behind than its interval (on Cassandra two intervals).}
+        failing: {type: boolean, description: The copy is more than a minute further behind than its interval (on Cassandra two intervals). Or a cluster's urgent copy is late.}
         error: {type: string, description: Why the copy cannot be sent or checked.}
         board: {type: string, description: The board's ID in the backup.}
         check_age_ms: {type: integer, format: int64, description: Age of the last check that found the copy complete.}
         check_overdue: {type: boolean, description: That check is over five minutes old.}
         waiting: {type: boolean, description: "The board is unchanged since its restore, so the node sends nothing."}
+        lacks_placements: {type: integer, format: int64, description: "On Cassandra, the placements since the newest copy began."}
+        lacks_closing: {type: boolean, description: "On Cassandra, the board was closed after the newest copy began."}
+        lacks_decisions: {type: boolean, description: "On Cassandra, a setting or a protection, such as a ban, is newer than the newest copy."}
     VerifyLine:
       type: object
       additionalProperties: false

@@ -10,7 +10,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Protects reports whether a valid commit may store a protection. A node sends such a commit to the bucket at once.
+// Protects reports whether a valid commit may store a protection. A single server sends such a commit to the bucket at
+// once. A cluster asks only about the journals of the settings, the people and the groups, and makes an urgent copy.
 // Every change of the settings and every new job counts, even if a restore would not keep it.
 //
 // Some protections take several commits. Protects selects the commit after which a restored board has the protection,

@@ -52,5 +52,6 @@
 // The content of an idle mark is the last time at which its copy was known to have every write.
 //
 // FROM and TO are positions. Writes go on during a checkpoint, so a base shows the store at some position between
-// FROM and TO. Every object ends with a checksum: the XXH64 of its name and content.
+// FROM and TO. A Periodic's positions are milliseconds.
+// Every object ends with a checksum: the XXH64 of its name and content.
 package replica

@@ -121,6 +121,8 @@ type manifest struct {
 	Summary *Summary          `json:"summary,omitempty"`
 	// CreatedMs is the board's store.Meta.CreatedAtMs. Releases up to 0.5.0 leave it out.
 	CreatedMs int64 `json:"created_ms,omitempty"`
+	// Covers says which changes the copy of a Periodic has. A restore does not need it. Release 0.6.0 leaves it out.
+	Covers *coverage `json:"covers,omitempty"`
 
 	tag string // the tag of the base object when this manifest was read or sent
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/backup/bucket"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 const (
@@ -39,9 +38,12 @@ type PeriodicConfig struct {
 	Meta       store.Meta // of the board
 	RestoredAt time.Time  // when the board was last restored; zero if never
 	Bucket     bucket.Bucket
-	Every      time.Duration                  // the time between two copies
+	Every      time.Duration                  // the longest time between two copies
 	Keys       map[string][]byte              // secrets that a restore returns, by file name
 	Describe   func(context.Context) *Summary // returns the board's current summary, or nil
+
+	// IsUrgent reports whether a commit of the settings, the people or the groups must not wait for the interval.
+	IsUrgent func(*store.Commit) bool
 
 	// IsUnchanged reports whether the board was restored, and no person has changed it since.
 	IsUnchanged func(context.Context) (bool, error)
@@ -56,17 +58,17 @@ type PeriodicConfig struct {
 }
 
 // Periodic backs up a board on Cassandra. Each of its copies is a base without logs. Every node has a Periodic and
-// checks the bucket, but only the jobs node sends copies.
+// checks the bucket, but only the jobs node and the last node to stop send copies.
 //
 // The nodes take no lock, and share no state but the bucket. Each copy has files of its own, and its base is sent last.
 // So any number of nodes may send at once, or die at any point.
 //
-// One goroutine calls Round. Check and Status are safe for concurrent use.
+// One goroutine calls Round, and another calls Watch. Check and Status are safe for concurrent use.
 type Periodic struct {
 	config PeriodicConfig
 	run    string // the ID of the run that all nodes share: EPOCH/EPOCH
 
-	// Only Round uses these fields.
+	// Only Round and LastRound use these fields.
 	sendTask, cleanTask task
 	hasSentKeys         bool // this process has sent a copy, whose manifest has config.Keys
 
@@ -114,11 +116,13 @@ func (p *Periodic) Round(ctx context.Context) error {
 	return p.sendTask.err
 }
 
-// isCopyDue reports whether the findings of the last check call for a new copy.
+// isCopyDue reports whether the last check and the last Watch call for a new copy.
 func (p *Periodic) isCopyDue(now time.Time) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	found := p.state.findings
+	state := p.currentState()
+	if state.isUrgentCopyDue(now) {
+		return true
+	}
+	found := state.findings
 	// Changed keys cause at most one copy per process. Otherwise two nodes with different keys would copy without end,
 	// if both believed that they were the jobs node.
 	hasNewKeys := found.hasOtherKeys && !p.hasSentKeys
@@ -136,13 +140,26 @@ func (p *Periodic) isStillHeld(ctx context.Context) bool {
 }
 
 // sendIfStillDue checks the bucket, because another node may have sent the copy. If the copy is still due, it sends
-// the copy, and checks that the bucket has it.
+// the copy.
 func (p *Periodic) sendIfStillDue(ctx context.Context) error {
 	before, err := p.check(ctx)
 	at := p.config.Now().Truncate(time.Millisecond)
 	if err != nil || before.isHeld || !p.isCopyDue(at) || !p.config.MayCopy() {
 		return err
 	}
+	state := p.currentState()
+	covers, err := p.readCoverage(ctx, &before.findings)
+	if err != nil {
+		return err
+	}
+	if state.lacksUrgentChange() {
+		covers.UrgentMs = at.UnixMilli()
+	}
+	return p.sendAndCheck(ctx, &before, at, covers)
+}
+
+// sendAndCheck sends a copy with the time at, and checks that the bucket has it.
+func (p *Periodic) sendAndCheck(ctx context.Context, before *checkResult, at time.Time, covers coverage) error {
 	if err := p.refuseEmptyBoard(ctx, before.catalog); err != nil {
 		return err
 	}
@@ -151,7 +168,11 @@ func (p *Periodic) sendIfStillDue(ctx context.Context) error {
 	}
 	// Cassandra has no positions, so the time stands in. The position must grow even if this node's clock is behind.
 	position := max(before.catalog.run(p.run).end+1, uint64(at.UnixMilli()))
-	if err := p.sendCopy(ctx, at, position, before.lineage); err != nil {
+	m := manifest{
+		Format: format, Lineage: before.lineage, Keys: p.config.Keys,
+		CreatedMs: p.config.Meta.CreatedAtMs, Covers: &covers,
+	}
+	if err := p.sendCopy(ctx, at, position, m); err != nil {
 		return err
 	}
 	p.hasSentKeys = true
@@ -183,16 +204,14 @@ func (p *Periodic) refuseEmptyBoard(ctx context.Context, c *catalog) error {
 }
 
 // sendCopy writes the board to files on the local disk, sends those files, and then sends their base.
-func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, lineage []pebble.Ancestor) (err error) {
+// It adds the summary and the files to m.
+func (p *Periodic) sendCopy(ctx context.Context, at time.Time, position uint64, m manifest) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
 	if err := p.checkEpoch(ctx); err != nil {
 		return err
 	}
-	m := manifest{
-		Format: format, Lineage: lineage, Keys: p.config.Keys,
-		Summary: p.config.Describe(ctx), CreatedMs: p.config.Meta.CreatedAtMs,
-	}
+	m.Summary = p.config.Describe(ctx)
 	files, release, err := p.config.Source.Files(ctx, p.config.Meta)
 	if err != nil {
 		return err

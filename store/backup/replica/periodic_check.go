@@ -21,6 +21,9 @@ const clockTolerance = time.Minute
 type findings struct {
 	at           time.Time         // when the check began
 	newest       time.Time         // the time of the board's newest whole copy; zero without a whole copy
+	took         time.Duration     // how long that copy took
+	covers       *coverage         // from that copy's manifest; may be nil
+	summary      *Summary          // from that copy's manifest; may be nil
 	damage       error             // why the newest copy cannot be restored, or nil
 	future       string            // the name of a base that is ahead of the clock, or ""
 	isSuperseded bool              // another run continues this board's run, so a restore would choose that other run
@@ -36,20 +39,26 @@ type checkResult struct {
 	catalog *catalog
 }
 
-// periodicState is what Periodic.Status needs.
+// periodicState is what a Periodic knows about the bucket and the store.
 type periodicState struct {
 	findings                    findings  // of the last check that succeeded
 	copyLastSeenAt              time.Time // the last check that found a whole copy; at first, the node's start
+	changes                     changes   // from the last Watch
+	urgentSince                 time.Time // when Watch first saw that an urgent copy is due, or zero
 	checkErr, sendErr, cleanErr error
 }
 
-// Status says what the bucket had at the last check. Behind is the age of the newest whole copy, or else the time since
-// copyLastSeenAt. It is never 0, because a Periodic cannot tell whether a copy has every change.
-func (p *Periodic) Status() Status {
+func (p *Periodic) currentState() periodicState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.state
+}
+
+// Status says what the bucket had at the last check. Behind is the age of the newest whole copy, or else the time since
+// copyLastSeenAt. It is never 0, because another node may change the board at any moment.
+func (p *Periodic) Status() Status {
+	state := p.currentState()
 	now := p.config.Now()
-	state := p.state
 	found := state.findings
 	return Status{
 		Board: epochOf(p.run), Newest: found.newest, Checked: found.at,
@@ -57,6 +66,7 @@ func (p *Periodic) Status() Status {
 		Overdue: !found.newest.IsZero() && now.Sub(found.at) > checkValidFor,
 		Err:     cmp.Or(state.sendErr, state.checkErr, found.damage), CleanErr: state.cleanErr,
 		Others: found.others, Future: found.future, Sent: p.sent.Load(),
+		Lacks: state.lacks(), UrgentLate: state.isUrgentCopyLate(now),
 		// Unlike a Sender, a Periodic asks for a change at once. The restore may have copied bans and erasures from the
 		// replaced keyspace. The bucket lacks those decisions until the board sends a copy.
 		HeldUnchanged: found.isHeld, NeedsChange: found.isHeld,
@@ -83,6 +93,9 @@ func (p *Periodic) check(ctx context.Context) (checkResult, error) {
 	p.state.checkErr = err
 	if err != nil {
 		return result, err
+	}
+	if result.newest.After(p.state.findings.newest) {
+		p.state.urgentSince = time.Time{}
 	}
 	p.state.findings = result.findings
 	if !result.newest.IsZero() {
@@ -145,7 +158,7 @@ func (p *Periodic) mustHold(ctx context.Context, c *catalog) (bool, error) {
 	return false, nil
 }
 
-// findNewestWholeCopy searches the board's run. It sets the result's newest, damage and future.
+// findNewestWholeCopy searches the board's run. It describes the copy in the result, and sets damage and future.
 func (p *Periodic) findNewestWholeCopy(ctx context.Context, result *checkResult) error {
 	for _, base := range slices.Backward(result.catalog.run(p.run).bases) {
 		if base.at.Sub(p.config.Now()) > clockTolerance {
@@ -154,7 +167,9 @@ func (p *Periodic) findNewestWholeCopy(ctx context.Context, result *checkResult)
 		}
 		err := p.checkFiles(ctx, result.catalog, base)
 		if err == nil {
-			result.newest = base.at
+			m := result.catalog.manifests[base.name] // checkFiles has read it
+			result.newest, result.took = base.at, base.endsAt().Sub(base.at)
+			result.covers, result.summary = m.Covers, m.Summary
 		}
 		if !isDamage(err) {
 			return err

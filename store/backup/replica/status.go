@@ -25,6 +25,18 @@ type Status struct {
 	Others   []Board // the other boards in the bucket, with only ID and Newest
 	Future   string  // the name of a base whose time is ahead of the clock, or ""; only a Periodic sets this field
 	Sent     int64   // the bytes that were uploaded since the node's start
+
+	// Only a Periodic sets these fields.
+	Lacks      Lacks
+	UrgentLate bool // the copy of a closing or a protection should have arrived by now
+}
+
+// Lacks lists changes that were made after the newest copy began. The zero value does not promise that the copy has
+// every change: new names are not listed, and neither are the changes since the last Periodic.Watch.
+type Lacks struct {
+	Placements  uint64
+	Closing     bool
+	Protections bool // any change that PeriodicConfig.IsUrgent selects
 }
 
 // published is a snapshot of the sender's fields, which Sender.Status reads from other goroutines.

@@ -1257,7 +1257,7 @@ export type BackupStatus = {
     readonly age_ms: number;
     /** @description Age of the oldest change that no copy has, or how late the check is; else 0. */
     readonly behind_ms: number;
-    /** @description The copy is more than a minute further behind than its interval (on Cassandra two intervals). */
+    /** @description The copy is more than a minute further behind than its interval (on Cassandra two intervals). Or a cluster's urgent copy is late. */
     readonly failing: boolean;
     /** @description Why the copy cannot be sent or checked. */
     readonly error?: string;
@@ -1269,6 +1269,12 @@ export type BackupStatus = {
     readonly check_overdue?: boolean;
     /** @description The board is unchanged since its restore, so the node sends nothing. */
     readonly waiting?: boolean;
+    /** @description On Cassandra, the placements since the newest copy began. */
+    readonly lacks_placements?: number;
+    /** @description On Cassandra, the board was closed after the newest copy began. */
+    readonly lacks_closing?: boolean;
+    /** @description On Cassandra, a setting or a protection, such as a ban, is newer than the newest copy. */
+    readonly lacks_decisions?: boolean;
 };
 export type VerifyLine = {
     /** @description Blocks replayed. */

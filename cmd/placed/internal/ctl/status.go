@@ -52,9 +52,26 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 
 func printBackup(w io.Writer, b *board.BackupStatus) {
 	fmt.Fprintf(w, "backup\t%s\n", describeBackup(b))
+	if lacks := listUncopied(b); len(lacks) > 0 {
+		fmt.Fprintf(w, "not copied yet\t%s\n", strings.Join(lacks, ", "))
+	}
 	if b.Copied {
 		fmt.Fprintf(w, "last checked\t%v ago, as board %s\n", wholeSeconds(b.CheckAgeMs), b.Board)
 	}
+}
+
+// listUncopied names the changes that a cluster's newest copy is known to lack.
+func listUncopied(b *board.BackupStatus) (lacks []string) {
+	if b.LacksPlacements > 0 {
+		lacks = append(lacks, terminal.FormatCount(b.LacksPlacements, "placement"))
+	}
+	if b.LacksClosing {
+		lacks = append(lacks, "the closing")
+	}
+	if b.LacksDecisions {
+		lacks = append(lacks, "new settings or protections")
+	}
+	return lacks
 }
 
 // describeBackup says what losing the server would cost now.

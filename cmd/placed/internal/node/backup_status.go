@@ -22,6 +22,9 @@ const noBackupWarning = "this board has no continuous backup: if its disk is los
 const unchangedWarning = "nobody has changed this board since its restore, so it sends nothing to the backup, " +
 	"and deletes no old copies. Unless this is a rehearsal, place a tile or change a setting"
 
+const urgentLateWarning = "the cluster's backup still lacks the closing, a ban or another urgent change. " +
+	"Keep the keyspace until a new copy arrives, or save the board with placed backup"
+
 // backupWarnings says what keeps the board from being safe. The worker's group reports failed rounds.
 func (n *Node) backupWarnings() (warnings []string) {
 	if n.needsBackup() {
@@ -37,6 +40,8 @@ func (n *Node) backupWarnings() (warnings []string) {
 	s := n.backup.status()
 	if s.NeedsChange {
 		warnings = append(warnings, unchangedWarning)
+	} else if s.UrgentLate {
+		warnings = append(warnings, urgentLateWarning)
 	} else if status := n.describeBackup(s); status.Failing && status.Error == "" {
 		warnings = append(warnings, n.lateBackupWarning())
 	}
@@ -78,7 +83,7 @@ func (n *Node) behindLimit() time.Duration {
 func (n *Node) isFailing(s replica.Status) bool {
 	isLate, hasCopy := s.Behind > n.behindLimit(), !s.Newest.IsZero()
 	if n.config.Store == storeCassandra {
-		return isLate || !hasCopy && s.Err != nil && s.Behind > backupGrace
+		return isLate || s.UrgentLate || !hasCopy && s.Err != nil && s.Behind > backupGrace
 	}
 	return isLate && (hasCopy || s.Err != nil) // the first copy of a large board may take long without any fault
 }
@@ -115,6 +120,7 @@ func (n *Node) describeBackup(s replica.Status) *board.BackupStatus {
 	status := &board.BackupStatus{
 		Copied: !s.Newest.IsZero(), BehindMs: s.Behind.Milliseconds(),
 		Board: s.Board, CheckOverdue: s.Overdue, Waiting: s.HeldUnchanged, Failing: n.isFailing(s),
+		LacksPlacements: s.Lacks.Placements, LacksClosing: s.Lacks.Closing, LacksDecisions: s.Lacks.Protections,
 	}
 	if status.Copied {
 		status.AgeMs = max(time.Since(s.Newest).Milliseconds(), 0) // another server's clock may have been ahead

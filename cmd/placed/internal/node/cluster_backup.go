@@ -69,15 +69,23 @@ func (n *Node) startCopies(ctx context.Context) error {
 		Keys:      map[string][]byte{datadir.SessionKeyFile: hex.AppendEncode(nil, n.serverConfig.SessionKey)},
 		MayCopy:   func() bool { return n.runsJobsWith(duty.Own | duty.Write) },
 		MayDelete: func() bool { return n.runsJobsWith(duty.Own | duty.Write | duty.Plan) },
-		Describe:  n.describeBoard, Log: n.log, Now: time.Now,
+		Describe:  n.describeBoard, IsUrgent: restore.Protects, Log: n.log, Now: time.Now,
 	}
 	if restoredMs := restore.LastRestoredAtMs(history); restoredMs != 0 {
 		config.RestoredAt = time.UnixMilli(restoredMs)
 	}
 	copies := replica.NewPeriodic(config)
-	n.backup.status = copies.Status
+	n.backup.copies, n.backup.status = copies, copies.Status
+	n.onClose(func() {
+		n.keepLastSummary()
+		n.backup.wasClockRight = n.system.Reader.Duties().Has(duty.Write)
+	})
 	n.exportBackupStatus()
 	n.services.Workers.Start(n.bucketChecker(copies))
+	n.services.Workers.Start(worker.Worker{
+		Name: "backup-changes", Outage: "the node cannot tell what the cluster's backup lacks",
+		Every: clusterBackupPoll, Round: copies.Watch,
+	})
 	n.services.Workers.Start(worker.Worker{
 		Name: "cluster-backup", Outage: "the cluster's backup fails", Every: clusterBackupPoll, Round: copies.Round,
 		YieldsTo: n.system.Reader.FrameNumber, YieldsFor: backupYieldsFor(config.Every),

@@ -18,7 +18,7 @@ import (
 const (
 	// backupGrace is how far the copy may fall behind its interval before it counts as failing.
 	backupGrace = time.Minute
-	// lastCopyTimeout is how long a stopping node tries to send its last changes. After that, only its disk has them.
+	// lastCopyTimeout is how long a stopping node tries to send its last changes. After that, only its store has them.
 	lastCopyTimeout = 20 * time.Second
 	// restartCopyTimeout replaces lastCopyTimeout when the node restarts itself, because players are waiting.
 	restartCopyTimeout = 2 * time.Second
@@ -32,11 +32,13 @@ const (
 type continuousBackup struct {
 	bucket bucket.Bucket         // nil without a backup
 	sender *replica.Sender       // nil until the node listens, and on Cassandra
+	copies *replica.Periodic     // nil until the node listens, and on the embedded store
 	status func() replica.Status // of the sender, or of the copies of a board on Cassandra; nil without both
 	place  placeWatch
 
-	unchanged    *restore.UnchangedMark // nil unless the node has started on a restored, unchanged keyspace
-	setupWarning atomic.Pointer[string] // on Cassandra, the last result of setupJudge
+	unchanged     *restore.UnchangedMark // nil unless the node has started on a restored, unchanged keyspace
+	setupWarning  atomic.Pointer[string] // on Cassandra, the last result of setupJudge
+	wasClockRight bool                   // on Cassandra, the actors' last verdict before they stopped
 
 	summary atomic.Pointer[replica.Summary] // the newest one; nil until the board has loaded
 	isFinal atomic.Bool                     // the actors stop, so the summary stays as it is
@@ -50,7 +52,11 @@ func (n *Node) copiedStore() replica.Embedded {
 // prepareContinuousBackup runs before the actors start. So Close sends the last changes after they have stopped,
 // and before the store closes.
 func (n *Node) prepareContinuousBackup(ctx context.Context) error {
-	if n.backup.bucket == nil || n.config.Store == storeCassandra {
+	if n.backup.bucket == nil {
+		return nil
+	}
+	if n.config.Store == storeCassandra {
+		n.closers = append(n.closers, n.sendLastCopy)
 		return nil
 	}
 	n.closers = append(n.closers, n.sendLastChanges)
@@ -114,10 +120,7 @@ func (n *Node) startContinuousBackup(ctx context.Context) error {
 	}
 	n.backup.status = n.backup.sender.Status
 	n.exportBackupStatus()
-	n.onClose(func() {
-		n.describeBoard(context.Background())
-		n.backup.isFinal.Store(true)
-	})
+	n.onClose(n.keepLastSummary)
 	isFirst := true
 	round := func(ctx context.Context) error {
 		if isFirst {
@@ -151,6 +154,12 @@ func (n *Node) sendChanges(ctx context.Context) error {
 	err := n.backup.sender.Round(ctx)
 	n.inspectBackupPlace(ctx)
 	return err
+}
+
+// keepLastSummary describes the board for the last copy, which is made after the actors have stopped.
+func (n *Node) keepLastSummary() {
+	n.describeBoard(context.Background())
+	n.backup.isFinal.Store(true)
 }
 
 // describeBoard returns the title and the number of placements, by which operators tell the boards in a backup apart.
