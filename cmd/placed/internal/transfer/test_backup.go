@@ -41,6 +41,16 @@ type backupReport struct {
 	Board       string `json:"board,omitempty"`   // its ID in a continuous backup
 	CurrentAtMs int64  `json:"current_at_ms"`     // AtMs, or the later time at which an idle board has confirmed the copy
 	TooOld      bool   `json:"too_old,omitempty"` // for --max-age
+	Closed      bool   `json:"closed"`            // the backup's board is closed, and no opening is planned
+}
+
+// lacks says what a restore would lose. The command does not read the live board, so it cannot count the changes.
+func (r *backupReport) lacks() string {
+	text := "any change after " + terminal.FormatTime(r.CurrentAtMs)
+	if !r.Closed {
+		text += ", and the end of the event: the board has not closed in this copy"
+	}
+	return text
 }
 
 // Run restores a backup into a temporary folder, and checks its board. It changes neither the backup nor the live board.
@@ -73,6 +83,7 @@ func (c *TestBackupCommand) Run(ctx context.Context, s *terminal.Streams) (err e
 		if report.CurrentAtMs > report.AtMs {
 			fmt.Fprintf(w, "unchanged until\t%s\n", terminal.FormatTime(report.CurrentAtMs))
 		}
+		fmt.Fprintf(w, "lacks\t%s\n", report.lacks())
 		fmt.Fprintf(w, "size\t%s\nsession key\t%s\n", terminal.FormatBytes(report.Bytes), report.SessionKey)
 		ctl.PrintVerifyReport(w, report.Verify)
 	})
@@ -115,9 +126,11 @@ func (c *TestBackupCommand) test(ctx context.Context, s *terminal.Streams, from 
 	if r.SessionKey, err = checkSessionKey(ctx, st, sessionKeyOf(dir.Dir)); err != nil {
 		return r, err
 	}
+	settings, settingsErr := store.ReadSettings(ctx, st, 1) // verify.Board reports the error
+	r.Closed = len(settings) > 0 && settings[len(settings)-1].StaysClosed()
 	defer from.bar.clear()
 	r.Verify, err = verify.Board(ctx, st, verify.Options{
-		Settings: func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) },
+		Settings: func(context.Context) ([]board.SettingsRecord, error) { return settings, settingsErr },
 		Progress: func(done, total int) { from.bar.showCopy("verify", int64(done), int64(total)) },
 	})
 	r.OK = r.Verify.Count == 0 && r.SessionKey != "wrong" && !r.TooOld
