@@ -65,6 +65,29 @@ var mutants = map[string][]testmutant.Patch{
 	"bounds: no pause between repairs":       {{"base.go", "s.firstBasePace.backOff(now)", "if !MUTANT { OLD }"}},
 	"bounds: stored files are sent again":    {{"base.go", "entry, isStored := u.stored[label]", "OLD; isStored = isStored && !MUTANT"}},
 	"bounds: an idle board checks too often": {{"check.go", "s.known.catalogToClean = c\n", "OLD; if MUTANT { s.checkTask.due = s.config.Now().Add(checkEvery - 10*time.Second) }\n"}},
+
+	// The next five mutants are the rules of release 0.6.0 for a cluster.
+	"urgent: a cluster copies only on the hour": {{"periodic.go", "state.isUrgentCopyDue(now)", "OLD && !MUTANT"}},
+	"stop: a cluster stops without a copy":      {{"periodic_stop.go", "before.isHeld", "OLD || MUTANT"}},
+	"green: a cluster does not say what its copy lacks": {{
+		"periodic_check.go", "found := state.findings", "OLD; if MUTANT { state.changes = changes{} }",
+	}},
+	"time: a cluster's copy has the time of its start": {{"object.go", "!isPeriodic(o.run)", "OLD || MUTANT"}},
+	"others: a rehearsal continues a stopped cluster": {{
+		"periodic_check.go", "own := c.run(p.run)",
+		"OLD; if MUTANT && len(branches) == 1 { result.lineage = c.successorLineage(branches[0]) }",
+	}},
+
+	"urgent: a cluster's closing waits for the gap": {{"periodic_changes.go", "s.lacks().Closing", "OLD && !MUTANT"}},
+	"urgent: a closed cluster's last tiles wait":    {{"periodic_changes.go", "s.changes.isClosed", "OLD && !MUTANT"}},
+	"bounds: a cluster copies for each ban":         {{"periodic.go", "state.lacksUrgentChange()", "OLD && !MUTANT"}},
+	"bounds: a cluster's gap ignores slow copies": {{
+		"periodic_changes.go", "urgentCopyFactor*s.findings.took)", "OLD; if MUTANT { gap = urgentCopyGap }",
+	}},
+	"bounds: each node of a cluster copies at its stop": {{"periodic_stop.go", "len(entries) == 0", "OLD || MUTANT"}},
+	"stop: a cluster relies on a dead node": {{
+		"periodic_stop.go", "!bytes.Equal(before[address], entry)", "(OLD || MUTANT)",
+	}},
 }
 
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim passes on these seeds.
@@ -76,7 +99,7 @@ func TestSimMutants(t *testing.T) {
 	for name := range mutants {
 		t.Run(name, func(t *testing.T) { broken[program.WantCaught(t, name, simMutantSeeds)] = true })
 	}
-	for _, rule := range []string{"green", "recovery", "others", "urgent", "bounds"} {
+	for _, rule := range []string{"green", "recovery", "others", "urgent", "bounds", "stop", "time"} {
 		if !broken[rule] {
 			t.Errorf("the rule %q has caught no mutant", rule)
 		}

@@ -21,7 +21,7 @@ import (
 // simSeedsDefault keeps `go test` quick. PLACED_SIM_SEEDS sets another number, and PLACED_SIM_SEED replays one seed.
 const simSeedsDefault = 60
 
-// TestSim runs servers and their bucket in virtual time, and checks the backup's rules in ARCHITECTURE.md.
+// TestSim runs servers, clusters and their bucket in virtual time, and checks the backup's rules in ARCHITECTURE.md.
 // A failure means that operators could trust a copy that they cannot restore, or get a large bill.
 func TestSim(t *testing.T) {
 	first, count := uint64(1), uint64(simSeedsDefault)
@@ -32,15 +32,21 @@ func TestSim(t *testing.T) {
 		first, count = seed, 1
 	}
 	greens := 0
-	for seed := first; seed < first+count && !t.Failed(); seed++ {
+	run := func(seed uint64, play func(*simWorld)) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newSimWorld(t, seed)
-			w.play()
+			play(w)
 			greens += w.greens
 			if w.violation != "" {
 				t.Errorf("%s\nseed %d: %s", strings.Join(w.story, "\n"), seed, w.violation)
 			}
 		})
+	}
+	for seed := first; seed < first+count && !t.Failed(); seed++ {
+		run(seed, (*simWorld).play)
+		if seed%simClusterEvery == 0 {
+			run(seed, playCluster)
+		}
 	}
 	t.Logf("%d seeds, %d restores after a green status", count, greens)
 	if count > 1 && greens < int(count) {
