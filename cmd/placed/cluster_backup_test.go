@@ -49,7 +49,7 @@ func (s *testNode) deleteOldBoard(folder string) {
 	s.t.Helper()
 	const warning = "the backup also has the board "
 	s.awaitStatus(warning)
-	wantExit(s.t, runPlaced(s.t.Context(), "test-backup", folder), 1, "--board")
+	wantContains(s.t, runPlaced(s.t.Context(), "test-backup", folder).stderr, "Add --board")
 	_, rest, _ := strings.Cut(s.mustCtl("status").stdout, warning)
 	id, _, _ := strings.Cut(rest, ",")
 	mustRun(s.t, "delete-backup", folder, "--board", id, "--yes")
@@ -75,6 +75,8 @@ func TestClusterBackup(t *testing.T) {
 	second.awaitStatus("other nodes have a --backup-to")
 	first.stop()
 	second.awaitStatus("the newest copy is")
+	second.stop()
+	second = serveFirstNode(t, old, "--data-dir", first.dir) // without a backup, so only the keyspace has what follows
 	second.mustCtl("people", "erase", "Annabel", "--yes")
 	second.mustCtl("ban", "troll")
 	second.mustCtl("event", "hide", "1")
@@ -117,4 +119,35 @@ func TestClusterBackup(t *testing.T) {
 	runCQL(t, "DROP KEYSPACE "+keyspaceIn(next))
 	output, _ = restore(next)
 	wantContains(t, output, "found no old keyspace", keyspaceIn(old)+" also has this board", endOfProtections)
+}
+
+// An event that is shorter than the interval must reach the backup all the same.
+func TestClusterCopiesWhenItMatters(t *testing.T) {
+	const notClosed = "the board has not closed in this copy"
+	folder := t.TempDir()
+	s := serveFirstNode(t, newKeyspace(t), "--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder)
+	testBackup := func() string { return runPlaced(t.Context(), "test-backup", folder).stdout }
+	copyAfter := func(command ...string) {
+		t.Helper()
+		s.awaitStatus(" 1 placement\n")
+		s.mustCtl(command...)
+		eventually(t, "a copy", func() bool { return !strings.Contains(s.mustCtl("status").stdout, "not copied yet") })
+	}
+	s.awaitCopyWithoutWarnings()
+	s.paint("troll", 1, 5)
+	copyAfter("ban", "troll")
+	wantContains(t, testBackup(), "any change after", notClosed)
+
+	s.paint("ann", 2, 5)
+	copyAfter("settings", "set", "--yes", "--frozen")
+	report := testBackup()
+	wantContains(t, report, "any change after")
+	wantLacks(t, report, notClosed)
+	s.awaitCopyWithoutWarnings()
+
+	s.settings("set", "--no-frozen") // its copy has to wait for a minute, so the stop comes first
+	if code := s.stop(); code != 0 {
+		t.Errorf("got the exit code %d, want 0: %s", code, s.stderr.String())
+	}
+	wantContains(t, testBackup(), notClosed)
 }
