@@ -18,8 +18,18 @@ import (
 // TestClusterBackupAtTheStop checks that operators may delete the machines if all nodes have exited with 0.
 func TestClusterBackupAtTheStop(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "backup")
-	c := startCluster(t, setup{flags: slices.Concat(defaultFlags, []string{"--backup-to", folder})})
-	first := c.nodes[0]
+	var first *node
+	c := startCluster(t, setup{
+		flags: slices.Concat(defaultFlags, []string{"--backup-to", folder}),
+		configure: func(i int, n *node) {
+			if i == 0 {
+				first = n
+				return
+			}
+			// If the jobs moved during the first copy, the new jobs node would make a second one.
+			first.awaitBackup("a first copy", func(s board.BackupStatus) bool { return s.Copied })
+		},
+	})
 	var placed uint64
 	place := func(n *node) {
 		placed++
@@ -40,7 +50,6 @@ func TestClusterBackupAtTheStop(t *testing.T) {
 		c.awaitMembers(first, clusterNodes)
 		place(first)
 	}
-	first.awaitBackup("a first copy", func(s board.BackupStatus) bool { return s.Copied && !s.LacksDecisions })
 
 	t.Log("a rolling restart")
 	bases := filepath.Join(folder, "*", "*", "*.base")
