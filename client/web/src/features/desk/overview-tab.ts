@@ -83,6 +83,9 @@ function health(desk: Desk): string[] {
   if (!desk.server.reachable) return [];
   return [
     backup ? backupText(backup) : "",
+    backup?.lacks_placements ? t("desk.copyLacksTiles", { n: backup.lacks_placements }) : "",
+    backup?.lacks_closing ? t("desk.copyLacksClosing") : "",
+    backup?.lacks_decisions ? t("desk.copyLacksDecisions") : "",
     backup?.copied ? t("desk.copyChecked", { age: leftWords(backup.check_age_ms ?? 1) }) : "",
     jobs_running > 0 ? t("desk.jobs", { n: jobs_running }) : "",
   ];
