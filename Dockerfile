@@ -31,7 +31,7 @@ EXPOSE 8080
 # The check cannot see flags, so it tries both schemes, and takes the port from PLACED_LISTEN. The certificate is for another name.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=60s --retries=3 CMD at=${PLACED_LISTEN:-:8080}; for scheme in http https; do \
 	curl -fsSk --noproxy 127.0.0.1 "$scheme://127.0.0.1:${at##*:}/livez" && exit 0; done; exit 1
-# placed parts from everybody within 26 s of SIGTERM: docker run --stop-timeout 90.
+# After SIGTERM, placed needs time to close its sessions and to finish its backup: docker run --stop-timeout 90.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["placed"]
 CMD ["serve"]
