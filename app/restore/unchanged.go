@@ -77,9 +77,9 @@ func (m *UnchangedMark) IsSet(ctx context.Context) (bool, error) {
 
 // ClearBefore must be called before each commit. It clears the mark if the commit stores a person's change.
 // The mark stays for what a node writes by itself, such as a checkpoint (see Commit.ChangesBoard).
-// After an error, the caller must not send the commit. The mark may be nil.
+// After an error, the caller must not send the commit.
 func (m *UnchangedMark) ClearBefore(ctx context.Context, c *store.Commit) error {
-	if m == nil || m.isCleared.Load() || !c.ChangesBoard() {
+	if m.isCleared.Load() || !c.ChangesBoard() {
 		return nil
 	}
 	if err := m.clearing.Acquire(ctx, 1); err != nil {

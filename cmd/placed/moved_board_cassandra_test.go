@@ -38,8 +38,9 @@ func TestAMovedBoardIsRefusedUntilItMovesBack(t *testing.T) {
 	moved := serve(t, withDir...)
 	moved.mustCtl("people", "erase", "Ann", "--yes")
 	wantLacks(t, moved.mustCtl("status").stdout, mayBeOld)
-	wantExit(t, tryToServe(t, old.dir), 2, "has moved to Cassandra", keyspaceIn(keyspace))
+	eventually(t, "the move to be final", func() bool { return datadir.CheckServable(old.dir) != nil })
 	moved.stop()
+	wantExit(t, tryToServe(t, old.dir), 2, "has moved to Cassandra", keyspaceIn(keyspace))
 
 	archive := filepath.Join(t.TempDir(), "back.tar")
 	mustRun(t, append([]string{"backup", archive}, withDir...)...)
@@ -71,12 +72,10 @@ func TestARehearsalDoesNotBlockAStoppedBoard(t *testing.T) {
 	noBackup := append(withDir, "--backup-to=none")
 	rehearsal = serve(t, noBackup...)
 	rehearsal.paint("Tester", 1, 5)
+	rehearsal.settings("set", "--title", "Rehearsal")
+	rehearsal.mustCtl("ban", "Ann")
 	rehearsal.stop()
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
-
-	// A real board may run with the same flags. Its erasures must hold.
-	serve(t, noBackup...).mustCtl("people", "erase", "Ann", "--yes")
-	wantExit(t, tryToServe(t, live.dir), 2, "has moved to Cassandra")
 }
 
 func TestARehearsalLeavesNoMarkOnARunningBoard(t *testing.T) {

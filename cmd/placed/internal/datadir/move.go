@@ -51,8 +51,9 @@ func (m Move) IsOfBoard(ctx context.Context, createdAtMs int64) (isSame bool) {
 }
 
 // Finish makes the mark final, unless somebody has served the embedded board or deleted the mark since Begin.
-func (m Move) Finish() {
-	m.withLock(func() error {
+// It returns false if there is no embedded board, or if that board is in use.
+func (m Move) Finish() bool {
+	return m.withLock(func() error {
 		if old, found := readMark(m.Dir); !found || old.Served {
 			return nil
 		}

@@ -2,19 +2,16 @@ package node
 
 import (
 	"context"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/store"
 )
 
 // This file keeps a board that has moved to Cassandra from being served out of its old data directory.
 
-// moveCheckEvery is how often a node asks whether another node has changed a board that has just moved.
+// moveCheckEvery is how often a node asks whether a person has changed a board that has just moved.
 // It also limits the last such check, at the stop. If that check fails, the embedded board opens with a warning.
 const moveCheckEvery = time.Second
 
@@ -55,6 +52,9 @@ func (n *Node) watchMove(ctx context.Context, move datadir.Move) error {
 	if !move.Begin() {
 		return nil
 	}
+	if n.config.Continuous.Declined && len(n.config.Cluster.Join) == 0 {
+		return nil // the manual gives these flags to a rehearsal, which must never block the real board
+	}
 	meta, err := n.store.Meta(ctx)
 	if err != nil {
 		return err
@@ -62,52 +62,25 @@ func (n *Node) watchMove(ctx context.Context, move datadir.Move) error {
 	if !move.IsOfBoard(ctx, meta.CreatedAtMs) {
 		return nil
 	}
-	pending := &pendingMove{
-		finish: sync.OnceFunc(move.Finish), unchanged: n.backup.unchanged,
-		mayBeRehearsal: n.config.Continuous.Declined && len(n.config.Cluster.Join) == 0,
-	}
-	n.move.Store(pending)
-	if pending.mayBeRehearsal {
-		return nil
+	var isFinished atomic.Bool
+	finishIfChanged := func(ctx context.Context) error {
+		if isFinished.Load() {
+			return nil
+		}
+		isUnchanged, err := n.backup.unchanged.IsSet(ctx)
+		if err == nil && !isUnchanged {
+			isFinished.Store(move.Finish())
+		}
+		return err
 	}
 	n.services.Workers.Start(worker.Worker{
-		Name: "moved-board", Round: pending.finishIfChanged, Every: moveCheckEvery,
+		Name: "moved-board", Round: finishIfChanged, Every: moveCheckEvery,
 		Outage: "cannot tell whether the embedded board in the data directory is out of date",
 	})
 	n.onClose(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), moveCheckEvery)
 		defer cancel()
-		_ = pending.finishIfChanged(ctx)
+		_ = finishIfChanged(ctx)
 	})
 	return nil
-}
-
-// pendingMove waits for the change that makes a move to Cassandra final.
-type pendingMove struct {
-	finish    func()
-	unchanged *restore.UnchangedMark // nil if the board had changed before this start
-	isChanged atomic.Bool            // finishIfChanged need not ask again
-	// mayBeRehearsal is set if the node has the flags of the manual's rehearsal. Only a protection then counts as a
-	// change, so that a test tile does not block the real board.
-	mayBeRehearsal bool
-}
-
-// beforeCommit finishes the move if a commit of this node counts as a change. p may be nil.
-func (p *pendingMove) beforeCommit(c *store.Commit) {
-	if p != nil && c.ChangesBoard() && (!p.mayBeRehearsal || restore.Protects(c)) {
-		p.finish()
-	}
-}
-
-// finishIfChanged finishes the move if a person has changed the board on any node.
-func (p *pendingMove) finishIfChanged(ctx context.Context) error {
-	if p.isChanged.Load() {
-		return nil
-	}
-	isUnchanged, err := p.unchanged.IsSet(ctx)
-	if err == nil && !isUnchanged {
-		p.finish()
-		p.isChanged.Store(true)
-	}
-	return err
 }

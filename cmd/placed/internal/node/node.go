@@ -11,7 +11,6 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -53,8 +52,6 @@ type Node struct {
 	certificates certificateFiles
 	backup       continuousBackup
 	stopTimeout  time.Duration // for the actors
-
-	move atomic.Pointer[pendingMove] // nil unless the board may have moved here from the data directory
 }
 
 // Start starts a node and opens its listeners. Call Serve next, and then Close. The end of ctx stops the node.

@@ -2,19 +2,17 @@ package node
 
 import (
 	"context"
-	"sync/atomic"
 
 	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/cassandra"
 )
 
-// restoredKeyspace is a keyspace that records its first change after a restore or a move.
+// restoredKeyspace is a keyspace that was unchanged since its restore when the node started.
 // It embeds the concrete store, so that callers still find the store's optional methods.
 type restoredKeyspace struct {
 	*cassandra.Store
-	mark *restore.UnchangedMark // nil unless the board was unchanged when the node started
-	move *atomic.Pointer[pendingMove]
+	mark *restore.UnchangedMark
 }
 
 // Commit implements store.Store.
@@ -22,7 +20,6 @@ func (k restoredKeyspace) Commit(ctx context.Context, c *store.Commit) (store.Re
 	if err := k.mark.ClearBefore(ctx, c); err != nil {
 		return store.Result{}, err
 	}
-	k.move.Load().beforeCommit(c)
 	return k.Store.Commit(ctx, c)
 }
 
@@ -34,6 +31,8 @@ func (n *Node) watchRestoredKeyspace(ctx context.Context) (err error) {
 		return nil
 	}
 	n.backup.unchanged, err = restore.FindUnchangedMark(ctx, keyspace)
-	n.store = restoredKeyspace{keyspace, n.backup.unchanged, &n.move}
+	if n.backup.unchanged != nil {
+		n.store = restoredKeyspace{keyspace, n.backup.unchanged}
+	}
 	return err
 }
