@@ -24,12 +24,17 @@ const (
 	lastCopyPause    = 2 * time.Second
 )
 
-var errWrongClock = errors.New("this node's clock is wrong, so it sends no copy")
+var (
+	errWrongClock = errors.New("this node's clock is wrong, so it sends no copy")
+	// A held board may have bans and erasures that its restore has read from the old keyspace, and that no copy has.
+	errHeldAtStop = errors.New("nobody has changed this board since its restore, so it has sent no copy. " +
+		"If this was a rehearsal, you can ignore this error")
+)
 
 // AnotherNodeRuns reports whether the roster shows the heartbeat of another node. In doubt, it returns false.
 //
-// A node calls it after its last write, and after it has left the roster. A node whose heartbeat it still sees will
-// therefore ask later. So however many nodes stop together, at least one gets false, and calls LastRound.
+// A node calls it after its last write, and after it has left the roster. A node that still runs makes the same check
+// when it stops. So however many nodes stop together, at least one gets false, and calls LastRound.
 func AnotherNodeRuns(ctx context.Context, roster store.Roster, ownAddress string) bool {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatWait)
 	defer cancel()
@@ -60,7 +65,7 @@ func (p *Periodic) LastRound(ctx context.Context, isClockRight bool) error {
 	for attempt := 1; ; attempt++ {
 		err := p.sendUnlessCurrent(ctx, isClockRight)
 		isPermanent := errors.Is(err, bucket.ErrMisconfigured) || errors.Is(err, ErrEmptyBoard) ||
-			errors.Is(err, errBoardGone)
+			errors.Is(err, errBoardGone) || errors.Is(err, errHeldAtStop)
 		if err == nil || isPermanent || attempt == lastCopyAttempts || !worker.Sleep(ctx, lastCopyPause) {
 			return err
 		}
@@ -69,8 +74,11 @@ func (p *Periodic) LastRound(ctx context.Context, isClockRight bool) error {
 
 func (p *Periodic) sendUnlessCurrent(ctx context.Context, isClockRight bool) error {
 	before, err := p.check(ctx)
-	if err != nil || before.isHeld {
+	if err != nil {
 		return err
+	}
+	if before.isHeld {
+		return errHeldAtStop
 	}
 	at := p.config.Now().Truncate(time.Millisecond)
 	covers, err := p.readCoverage(ctx, &before.findings)

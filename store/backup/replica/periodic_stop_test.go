@@ -7,10 +7,13 @@ import (
 	"time"
 )
 
+// The restore may have been real, and may have kept bans that no copy has. So the node must not exit with 0.
 func TestLastRoundOfARehearsalSendsNothing(t *testing.T) {
 	s, _ := newCluster(t)
 	s.advance(time.Minute)
-	s.must(s.takeOver().addNode().LastRound(t.Context(), true))
+	if err := s.takeOver().addNode().LastRound(t.Context(), true); !errors.Is(err, errHeldAtStop) {
+		t.Errorf("got %v, want %v", err, errHeldAtStop)
+	}
 	s.wantWholeCopies(1)
 }
 

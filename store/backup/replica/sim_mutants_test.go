@@ -68,7 +68,9 @@ var mutants = map[string][]testmutant.Patch{
 
 	// The next five mutants are the rules of release 0.6.0 for a cluster.
 	"urgent: a cluster copies only on the hour": {{"periodic.go", "state.isUrgentCopyDue(now)", "OLD && !MUTANT"}},
-	"stop: a cluster stops without a copy":      {{"periodic_stop.go", "before.isHeld", "OLD || MUTANT"}},
+	"stop: a cluster stops without a copy": {{
+		"periodic_stop.go", "before, err := p.check(ctx)", "OLD; if MUTANT { return nil }",
+	}},
 	"green: a cluster does not say what its copy lacks": {{
 		"periodic_check.go", "found := state.findings", "OLD; if MUTANT { state.changes = changes{} }",
 	}},
