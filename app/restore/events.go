@@ -57,14 +57,14 @@ func readEvents(ctx context.Context, st store.Store) ([]event, error) {
 	return events, err
 }
 
-// keepHiddenEvents hides each event of the target that a host has hidden and has not made public again.
+// keepCorrections hides each event of the target that a host has hidden and has not made public again.
 // It also keeps the corrected titles.
 // keepPeople has copied the newer corrections already. But a correction has no effect if it names an end job that
 // the target lacks.
 //
 // The report counts each event that was hidden again or has a kept correction. An event that could not be hidden is
 // reported as a loss instead.
-func (k *keeper) keepHiddenEvents(ctx context.Context, services *app.Offline) error {
+func (k *keeper) keepCorrections(ctx context.Context, services *app.Offline) error {
 	events, err := readEvents(ctx, k.target)
 	if err != nil {
 		return err

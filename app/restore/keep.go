@@ -225,7 +225,7 @@ func (k *keeper) applyWithServices(ctx context.Context, services *app.Offline) e
 	if err := services.Groups.Poll(ctx); err != nil {
 		k.log.Warn("erased players stay in their groups until the node removes them", "err", err)
 	}
-	return k.keepHiddenEvents(ctx, services)
+	return k.keepCorrections(ctx, services)
 }
 
 // keepRemovalFinishTimes copies the time at which each kept removal finished its work on the newer board.

@@ -18,8 +18,8 @@ func (k *keeper) resume(ctx context.Context) error {
 	if err != nil {
 		return unlessCorrupt(err)
 	}
-	restoreAt := lastRestoreIn(history)
-	if restoreAt < 0 { // this is a reset, which ends no event
+	restoreIndex := lastRestoreIn(history)
+	if restoreIndex < 0 { // this is a reset, which ends no event
 		return nil
 	}
 	rows, err := readDecisionsRows(ctx, k.target)
@@ -27,13 +27,13 @@ func (k *keeper) resume(ctx context.Context) error {
 		return unlessCorrupt(err)
 	}
 	k.initialDecisions = decisionsIn(history, rows)
-	ofBackup := decisionsIn(history[:restoreAt], rows)
+	ofBackup := decisionsIn(history[:restoreIndex], rows)
 	for _, s := range protectingSettings {
 		if s.protection == Pause || s.protection == ProtectedAreas {
 			k.initialDecisions[s.name()] = ofBackup[s.name()]
 		}
 	}
-	for _, version := range history[restoreAt:] {
+	for _, version := range history[restoreIndex:] {
 		if version.Why == hiddenAgainWhy {
 			k.closedEarlierMs = version.AtMs
 		}
