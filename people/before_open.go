@@ -63,9 +63,9 @@ func HasRoomCode(ctx context.Context, st store.Store) (bool, error) {
 	return s.Room.Seed() != "", err
 }
 
-// StoreNewRoomCode gives the board a new room code.
-func StoreNewRoomCode(ctx context.Context, st store.Store, by, why string) error {
-	s, err := load(ctx, Config{Store: st})
+// StoreNewRoomCode gives the board a new room code. signIn is the board's sign-in mode.
+func StoreNewRoomCode(ctx context.Context, st store.Store, signIn, by, why string) error {
+	s, err := load(ctx, Config{Store: st, SignIn: signIn})
 	if err != nil {
 		return err
 	}

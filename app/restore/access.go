@@ -72,7 +72,8 @@ func (k *keeper) keepAccess(ctx context.Context) error {
 	codeKeepsStrangersOut := target.accessAt(nowMs).IsWiderThan(withCode.accessAt(nowMs))
 	if codeKeepsStrangersOut && k.needsRoomCode(ctx) {
 		// The code is a new one, because the host may have withdrawn the old code after strangers had learnt it.
-		if err := people.StoreNewRoomCode(ctx, k.target, ownerAddress, "the restored board is private"); err != nil {
+		const why = "the restored board is private"
+		if err := people.StoreNewRoomCode(ctx, k.target, target.settings.SignIn, ownerAddress, why); err != nil {
 			return err
 		}
 		target = withCode

@@ -28,7 +28,7 @@ func TestAPrivateBackupKeepsItsNeedForInvites(t *testing.T) {
 		"a public backup":       {[]edit{list}, []edit{private, set(endList)}, []edit{private}, 0},
 		"a published backup":    {[]edit{private, list, plan(`"private":false`)}, []edit{runPlans, set(endList)}, nil, 0},
 
-		"accounts after invites":     {[]edit{private, invite}, []edit{accounts}, []edit{private, invite}, 0},
+		"accounts after invites":     {[]edit{private, invite}, []edit{accounts}, []edit{private, invite}, 1},
 		"accounts on a public board": {[]edit{invite}, []edit{accounts}, []edit{accounts}, 0},
 		"a provider after invites":   {[]edit{private, invite}, []edit{jwt}, []edit{private, jwt}, 0},
 	} {
@@ -49,12 +49,12 @@ func TestAnUnrelatedPrivateServerLetsNoStrangerIn(t *testing.T) {
 	}{
 		"a guest list":         {nil, []edit{private, list}, false, board.AudienceInvitedAndNamed},
 		"a room code":          {nil, []edit{private}, true, board.AudienceRoomCode},
-		"a public server":      {[]edit{private}, []edit{list}, true, board.AudienceAnybody},
+		"a public server":      {[]edit{private}, []edit{list}, false, board.AudienceAnybody},
 		"a wider sign-in mode": {[]edit{private, signIn("invite")}, []edit{signIn("accounts")}, false, board.AudienceInvited},
 	} {
 		server := boardWith(t, c.server...)
 		if c.hasCode {
-			must(t, people.StoreNewRoomCode(t.Context(), server, "host", ""))
+			must(t, people.StoreNewRoomCode(t.Context(), server, "open", "host", ""))
 		}
 		k := keeper{target: boardWith(t, c.backup...), meta: store.Meta{CreatedAtMs: -1}, report: &Report{}}
 		k.newer = []newerBoard{{Store: server}}
@@ -79,7 +79,7 @@ func TestARestoreMakesOnlyARoomCodeThatIsNeeded(t *testing.T) {
 		"a plan has published it": {nil, true, false},
 		"a list replaces it":      {[]edit{private, turnOn[InvitesOnly]}, true, false},
 	} {
-		target := boardWith(t, append(c.target, signIn("open"))...)
+		target := boardWith(t, c.target...)
 		for _, wantNew := range []bool{c.want, false} { // a repeated run finds the code
 			k := keeper{target: target, report: &Report{backupNeededRoomCode: c.backupNeededCode}}
 			must(t, k.keepAccess(t.Context()))

@@ -88,7 +88,7 @@ func (k *keeper) writeMissingJobs(ctx context.Context, jobs []store.JobRow) erro
 			k.report.addNotef("The undo %s is left out, because the backup lacks the job that it undoes.", job.ID)
 			continue
 		case job.EndsEvent != 0:
-			continue // keepHiddenEvents ends the event again if the event must be hidden
+			continue // keepCorrections ends the event again if the event must be hidden
 		case selection.Paints(): // a clear or a stamp
 			k.droppedJobs[job.Number] = true
 			continue

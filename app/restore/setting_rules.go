@@ -162,7 +162,12 @@ func (c *choice) exposesBackup() bool { return c.backupIsPrivate && widensAccess
 // keepSignInRestricted never replaces the backup's mode by the open mode, in which anybody can sign in.
 // It also refuses the mode accounts if that would let strangers into a private backup.
 func keepSignInRestricted(c *choice) {
-	if !restrictsSignIn(&c.chosen) || c.exposesBackup() {
+	switch {
+	case !restrictsSignIn(&c.chosen):
+		c.chosen.SignIn = c.before.SignIn
+	case c.exposesBackup():
+		c.note = "The board has the private backup's sign-in mode, " + c.before.SignIn + ". " +
+			"To use the newer mode, start placed with --auth=" + c.chosen.SignIn
 		c.chosen.SignIn = c.before.SignIn
 	}
 }

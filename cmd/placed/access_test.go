@@ -150,9 +150,14 @@ func (b *accessBoard) checkAllChanges(otherStore []string) {
 	if b.private {
 		want = original
 	}
+	b.earlyVisitor = b.signIn("/api/v1/anonymous", "", nil) // somebody who came while the board was open to all
 	message := b.restore(archive, b.dir)
 	if got := b.checkSentence("after a restore"); got != want || !strings.Contains(message, want) {
 		b.t.Errorf("the desk says %q, and the restore has said %q; want %q", got, message, want)
+	}
+	seenByUnlisted := b.private && strings.Contains(want, "earlier visitors")
+	if strings.Contains(message, "are in no list") != seenByUnlisted {
+		b.t.Errorf("the desk says %q, and the restore has said %q", want, message)
 	}
 
 	wantContains(b.t, b.restore(archive, filepath.Join(b.t.TempDir(), "data"), otherStore...), original)
