@@ -33,6 +33,9 @@ check("an early visitor is shut out, and the host signs an early player out", as
   const sentence = teacher.getByText("Only invited guests and earlier players with a name can see the board and paint.");
   await pollFor(teacher, sentence.filter({ visible: true }));
   await checkDesk(teacher, "private-class");
+  await press(teacher, "People with the room code");
+  await waitVisible(teacher, "earlier visitors and people with the room code can see the board", ".desk-step");
+  await press(teacher, "Cancel");
   await press(teacher, "Sign out…", entry(teacher, "Early"));
   await confirmStep(teacher);
   await waitGate(player);

@@ -1,7 +1,7 @@
 // Who can see the board and paint. The server decides that (board/access.go), and the desk puts it into words.
 
 import { h, t } from "../../app.js";
-import type { PeoplePage } from "../../protocol/api.gen.ts";
+import type { Access, PeoplePage } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { inviteName } from "./links.ts";
 import { pages, type Page } from "./lists.ts";
@@ -9,8 +9,7 @@ import { signOutButton } from "./person.ts";
 import { hint, item, type Child } from "./widgets.ts";
 
 /** Says in one sentence who can see the board, and who can paint. */
-export function accessSentence(desk: Desk): Child {
-  const { access } = desk.server.summary;
+export function accessSentence(access: Access | undefined): Child {
   if (access === undefined) return ""; // an older node has answered
   const visibility = access.private ? "private" : "public";
   const sentence = access.players === "anybody"

@@ -18,10 +18,11 @@ const hostDecides = (mode = "open") => mode === "open" || mode === "accounts";
 /** Shows the choices, or says that the operator has chosen. code is the room code, or "". */
 export function joiningChoice(desk: Desk, code: string): Child[] {
   const mode = desk.settings.sign_in;
+  const sentence = accessSentence(desk.server.summary.access);
   const flag = h("code", {}, `--auth ${mode}`);
   if (!hostDecides(mode)) {
     const reason = t(mode === "invite" ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
-    return [accessSentence(desk), warning(reason, " ", flag)];
+    return [sentence, warning(reason, " ", flag)];
   }
   const current = needsInvites(desk) ? "list" : code ? "code" : "anybody";
   const buttons = CHOICES.map((choice) => {
@@ -32,7 +33,7 @@ export function joiningChoice(desk: Desk, code: string): Child[] {
   const choices = h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons);
   return [
     choices,
-    accessSentence(desk),
+    sentence,
     hint(t(`desk.joining.${current}Effect`)),
     current === "list" && losesNames(desk) ? warning(t("desk.joining.namesNotKept")) : "",
     mode === "accounts" && current !== "list" ? warning(t("desk.joining.flagAccounts"), " ", flag) : "",
@@ -40,13 +41,16 @@ export function joiningChoice(desk: Desk, code: string): Child[] {
   ];
 }
 
-/** Asks first if the choice opens the board to everybody. */
-async function choose(desk: Desk, choice: Choice, code: string): Promise<void> {
+/** Asks first if the choice opens the board to everybody, or lets earlier visitors into a private board again. */
+async function choose(desk: Desk, choice: Choice, code: string): Promise<unknown> {
   const run = () => save(desk, choice, code);
-  if (choice !== "anybody") return run().finally(() => desk.changed());
-  const label = t("desk.joining.open");
-  const body = [h("p", {}, t("desk.joining.anybodyEffect"))];
-  desk.openStep({ title: question(label), body, action: { label, run } });
+  const ask = (label: string, effect: Child) =>
+    desk.openStep({ title: question(label), body: [effect], action: { label, run } });
+  if (choice === "anybody") return ask(t("desk.joining.open"), h("p", {}, t("desk.joining.anybodyEffect")));
+  const { access } = desk.server.summary;
+  const readmitsVisitors = access?.players === "invited_and_named" && desk.settings.sign_in !== "accounts";
+  if (readmitsVisitors) return ask(t("desk.joining.code"), accessSentence({ ...access, players: "room_code" }));
+  return run().finally(() => desk.changed());
 }
 
 /** The room code is set before the list ends, so that the board is never open in between. */
