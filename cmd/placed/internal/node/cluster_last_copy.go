@@ -29,6 +29,7 @@ func (n *Node) sendLastCopy() error {
 	defer cancel()
 	err := n.backup.copies.LastRound(ctx, n.backup.wasClockRight)
 	if err == nil {
+		n.log.Info("the backup has every change")
 		return nil
 	}
 	if ctx.Err() != nil {
@@ -40,6 +41,7 @@ func (n *Node) sendLastCopy() error {
 // lastCopyError names a command that needs neither the bucket nor a node, and has no time limit.
 func (n *Node) lastCopyError(cause error) error {
 	return fmt.Errorf("the node has stopped, but the backup may lack the cluster's last changes: %w. "+
-		"Keep the keyspace. To save the board in an archive, run this with the node's login for Cassandra: "+
+		"Keep the keyspace and the session key. "+
+		"To save the board in an archive, run this with the node's login for Cassandra: "+
 		"placed backup %s", cause, n.config.Cassandra.Flags)
 }

@@ -99,7 +99,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	c.printReport(s.Out, &result, from)
 	fmt.Fprintln(s.Out, "The nodes continue an existing backup only after the board's first change. "+
 		"Unless this is a rehearsal, place a tile or change a setting once they run. "+
-		"The backup then has two boards, until you delete the old one with placed delete-backup.")
+		"An existing backup then has two boards, until you delete the old one with placed delete-backup.")
 	return c.restoreKeys(ctx, s, st, from.keys, "")
 }
 
