@@ -202,6 +202,17 @@ func TestUndosRestoreBans(t *testing.T) {
 	}
 }
 
+// Mal undoes a removal before it has written its ban. Undoing Mal bans that user, so the host must be told.
+func TestUndoModeratorCountsABanThatWasNeverWritten(t *testing.T) {
+	s := open(t, mem.New())
+	theirs := remove(t, s, removalOf("Ada", inHours(1), "eve"))
+	must(t, s.Bulk.UndoRemoval(t.Context(), board.BulkAction{By: "Mal", Removal: theirs}))
+	plan := s.Bulk.PlanModeratorUndo(board.BulkAction{By: "Hal", Moderator: "Mal", SinceMs: 1}, nil, nil)
+	if want := (board.Reversed{Removals: 1, Unbans: 1}); plan.Reversed != want {
+		t.Errorf("the plan has %+v, want %+v", plan.Reversed, want)
+	}
+}
+
 func TestUndoModeratorReachesFarBack(t *testing.T) {
 	const manyBans = 1000 // as many as people.Service.Actions remembers
 	s, hour := open(t, mem.New()), inHours(1)

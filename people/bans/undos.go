@@ -2,6 +2,7 @@ package bans
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -129,11 +130,12 @@ func (b *Bulk) plan(
 func (st *State) countBanChanges(undo *board.BulkAction, rows []board.Ban, nowMs int64) (lifted, broughtBack int) {
 	undosBefore := undosInEffect(st.actions)
 	undosAfter := undosInEffect(append(slices.Clone(st.actions), undo))
-	for _, row := range rows {
-		records := st.records[row.User]
-		if !st.explains(row) {
-			records = withRecord(records, banRecord{Ban: row})
-		}
+	// A user may have a history but no row, for example if their removal was undone before it wrote the ban.
+	histories := maps.Clone(st.records)
+	for _, row := range st.unrecorded(rows...) {
+		histories[row.User] = withRecord(histories[row.User], banRecord{Ban: row})
+	}
+	for _, records := range histories {
 		before := banAfter(records, undosBefore)
 		after := banAfter(records, undosAfter)
 		bothOver := max(before.UntilMs, after.UntilMs) <= nowMs
