@@ -3,6 +3,7 @@ package restore
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,6 +17,8 @@ import (
 
 // inVirtualTime runs a test that starts actors.
 func inVirtualTime(t *testing.T, test func(*testing.T)) {
+	// Go's race detector can crash if two threads run the timers of one bubble at the same moment.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	synctest.Test(t, func(t *testing.T) {
 		defer time.Sleep(time.Minute) // a timer of protoactor outlives the actors
 		test(t)
