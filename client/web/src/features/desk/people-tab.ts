@@ -1,15 +1,15 @@
 // The tab "People": players, their groups and bans, and for hosts who gets in and who moderates.
 
 import { h, Refused, t } from "../../app.js";
-import { searchForm } from "../../page/base/typed.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { uninvitedPlayers } from "./access.ts";
 import { bansSection } from "./bans.ts";
 import { blockedWordsSection } from "./blocked-words.ts";
+import { cardsView } from "./cards.ts";
 import type { Desk } from "./desk.ts";
 import { guestListForm } from "./guest-list.ts";
 import { joiningChoice, needsInvites } from "./joining.ts";
-import { guestLinkView, inviteName, linkButton, networkChoice, printCards, projectorView, revokeButton, showPersonalLink } from "./links.ts";
+import { guestLinkView, inviteName, linkButton, projectorView, showPersonalLink } from "./links.ts";
 import { newcomersSection } from "./newcomers.ts";
 import { isMe, nameInput } from "./person.ts";
 import { playerGroupsSection } from "./player-groups.ts";
@@ -18,13 +18,8 @@ import { codeOf } from "./server.ts";
 import { timingSection } from "./timing.ts";
 import { confirmUndoModerator } from "./undo-moderator.ts";
 import {
-  field, group, hint, item, list, numberInput, row, section, select, warning, type Child, type Part,
+  field, group, hint, item, list, row, section, select, warning, type Child, type Part,
 } from "./widgets.ts";
-
-/** The server creates at most this many invites at once. */
-const INVITES_MAX = 250;
-/** Longer lists of invites are cut off; the search field finds the rest. */
-const LISTED_MAX = 50;
 
 interface Room {
   readonly code: string; // "" if none is needed
@@ -48,7 +43,7 @@ export function peopleTab(desk: Desk): Part {
     playerGroupsSection(desk),
     loaded(t("desk.moderators"), "moderators", moderators),
     loaded(t("desk.joining"), "room", joining),
-    ...only(["open", "accounts", "invite"], loaded(t("desk.invites"), "invites?claims=false", invites)),
+    ...only(["open", "accounts", "invite"], section(t("desk.invites"), () => "", () => cardsView(desk), key)),
     ...only(["open", "accounts"], loaded(t("desk.room"), "room", roomCode)),
     ...only(["open", "accounts"], newcomersSection(desk)),
     timingSection(desk),
@@ -114,36 +109,6 @@ async function addModerator(desk: Desk, name: string, role: string): Promise<voi
       ],
     });
   }
-}
-
-export function invites(desk: Desk, all: Invite[]): Child[] {
-  const valid = all.filter((i) => (i.state === "open" || i.state === "used") && !i.role).reverse();
-  const unused = valid.filter((i) => i.state === "open");
-  const count = numberInput(1, 1, INVITES_MAX);
-  const create = async () => {
-    const made = await desk.server.send<Invite[]>("POST", "invites", { count: count.valueAsNumber });
-    desk.changed();
-    if (made.length === 1) showPersonalLink(desk, made[0]!);
-    else desk.showNotice("good", t("desk.did.invite", { target: made.length }), desk.button(t("desk.print"), () => printCards(desk, made)));
-  };
-  const items = list([]);
-  const more = hint(t("desk.moreInvites", { n: LISTED_MAX }));
-  const filter = () => {
-    const found = valid.filter((i) => searchForm(inviteName(i)).includes(searchForm(search.value)));
-    items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revokeButton(desk, i))));
-    more.hidden = found.length <= LISTED_MAX;
-  };
-  const search = h("input", { type: "search", input: filter });
-  filter();
-  return [
-    guestListForm(desk),
-    h("form", { class: "desk-inline" }, field(t("desk.inviteCount"), count), desk.submit(t("desk.create"), create)),
-    ...(needsInvites(desk) ? networkChoice(desk) : []), // such a board has no link for all guests
-    unused.length > 0 ? desk.button(t("desk.printUnused", { n: unused.length }), () => printCards(desk, unused)) : "",
-    valid.length > 0 ? field(t("desk.search"), search) : "",
-    items,
-    more,
-  ];
 }
 
 function roomCode(desk: Desk, { code }: Room): Child[] {

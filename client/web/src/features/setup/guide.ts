@@ -3,11 +3,11 @@
 import { addTexts, h, setText, t } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import { wordText } from "../../protocol/hash.ts";
+import { cardsView } from "../desk/cards.ts";
 import type { Desk } from "../desk/desk.ts";
 import { growthButton } from "../desk/growth.ts";
 import { joiningChoice, needsInvites } from "../desk/joining.ts";
 import { guestLinkView } from "../desk/links.ts";
-import { invites } from "../desk/people-tab.ts";
 import { nextClosing, nextOpening } from "../desk/schedule.ts";
 import { sizeAndPace } from "../desk/size-and-pace.ts";
 import { plannedList, timesForm } from "../desk/timetable.ts";
@@ -57,10 +57,9 @@ const STAGES: readonly Stage[] = [
 ];
 
 function guests(desk: Desk): Child[] {
-  const cards = () => [desk.load("invites?claims=false", invites.bind(null, desk))];
   return [desk.load<{ code: string; link: string }>("room", ({ code, link }) => [
     ...joiningChoice(desk, code),
-    ...(needsInvites(desk) ? cards() : guestLinkView(desk, link)),
+    ...(needsInvites(desk) ? cardsView(desk) : guestLinkView(desk, link)),
   ])];
 }
 
