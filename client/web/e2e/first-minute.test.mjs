@@ -183,20 +183,16 @@ check("a button leads to the action, but only from afar, and while somebody pain
   await page.context().close();
 });
 
-check("a first tap that misses a drawing lands beside it, and a later one stays where it is", async () => {
+check("a first tap near a drawing chooses the tile under the finger", async () => {
   const page = suite.pages.seeker = await open(TOUCH, "");
   await page.waitForSelector("#action", { state: "attached" });
   await waitReady(page);
   await page.waitForSelector("#new-tile"); // the page has all tiles
-  const tapLeftOfDrawing = async (py) => {
-    await page.tap("#zoom-fit");
-    await waitIdle(page);
-    await tapAndWait(page, 260, py, () => document.getElementById("coords").textContent.endsWith("24×"));
-    return Number((await page.getAttribute("#place", "data-at")).split(",")[0]);
-  };
-  assert.equal(await tapLeftOfDrawing(310), 804);
-  await shot(page, "first-tap-beside-drawing");
-  assert.ok(await tapLeftOfDrawing(250) < 700); // the palette has moved the board up
+  await page.tap("#zoom-fit");
+  await waitIdle(page);
+  await tapAndWait(page, 260, 310, () => document.getElementById("coords").textContent.endsWith("24×"));
+  const column = Number((await page.getAttribute("#place", "data-at")).split(",")[0]);
+  assert.ok(column > 650 && column < 700, `the tap has chosen column ${column}, and the drawing begins at 805`);
   await page.context().close();
   delete suite.pages.seeker;
 });

@@ -7,7 +7,6 @@ import type { ColourMode, Recolour } from "./base/colours.ts";
 import { h } from "./base/dom.ts";
 import type { Prefs } from "./base/prefs.ts";
 import type { UI } from "./base/ui.ts";
-import type { Tap } from "./board/input.ts";
 import type { Palette } from "./board/palette.ts";
 import type { Placing } from "./board/placing.ts";
 import type { RemoteSession } from "./board/remote.ts";
@@ -102,7 +101,6 @@ export interface DeskHandle {
 /** Leads from a distant view to where people paint. */
 export interface ActionHandle {
   frame(): void;
-  aim(tap: Tap): Tap;
 }
 
 /** The ending of a closed board. */

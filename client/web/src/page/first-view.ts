@@ -1,7 +1,7 @@
 // Helps visitors who arrive without a link to a spot. A newcomer sees the whole board, and an empty board marks where to begin.
 // A nearly empty board gets a pin on each tile, and a bubble points at the newest. Neither moves the view.
 // A returning player flies to their last tile. The browser remembers that tile, so none of this costs the node anything.
-// A painted board that is seen from afar loads the feature "action", which leads to its drawings.
+// A painted board that is seen from afar loads the feature "action", which leads to where people paint.
 
 import { ZOOM_AIM } from "../engine/camera.ts";
 import { ZOOM_VISIBLE } from "../engine/decorations.ts";
@@ -94,9 +94,7 @@ export class FirstView {
     if (isEmpty || stage.closeEnough || session.state.kind !== "live" || isStream(location.href)) return;
     this.#actionRequested = true;
     loadFeature("action").then(({ Action }) => {
-      const action = new Action(this.#page);
-      this.#action = action;
-      stage.adjustTap = (tap) => action.aim(tap);
+      this.#action = new Action(this.#page);
     }, () => {}); // the page works without it
   }
 

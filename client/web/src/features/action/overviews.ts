@@ -1,12 +1,11 @@
 // From afar, a page gets no tiles of a huge board, but only its overview. This file reads those pictures.
 
 import { h } from "../../app.js";
-import { word } from "../../page/base/colours.ts";
 import type { Point } from "../../protocol/grid.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import { hidesPixels } from "../templates/picture.ts";
-import { difference, NOISE_MAX, type Pixels } from "../templates/pixels.ts";
-import { busiestPixel, type Paint } from "./search.ts";
+import type { Pixels } from "../templates/pixels.ts";
+import { busiestPixel } from "./search.ts";
 
 /** A change counts as action for this long, which is about as long as the engine's heat lasts. */
 const RECENT_MS = 90_000;
@@ -14,8 +13,6 @@ const RECENT_MS = 90_000;
 export class Overviews {
   #picture: ImageBitmap | null = null; // the last one that was read
   #pixels: Pixels | null = null; // null if the browser hides them
-  #step = 1; // the side of a pixel, in tiles
-  #blank = 0; // the pixel of a blank tile
   #busiest: Point | null = null;
   #changedMs = 0; // by performance.now
 
@@ -25,27 +22,16 @@ export class Overviews {
     const before = this.#pixels;
     this.#picture = picture;
     this.#pixels = pixelsOf(picture);
-    this.#step = Math.max(1, Math.round(settings.width / picture.width));
-    this.#blank = word(settings.palette[0]!.rgb);
     const pixel = before && this.#pixels && busiestPixel(before, this.#pixels);
     if (pixel === null) return;
-    this.#busiest = { x: pixel.x * this.#step, y: pixel.y * this.#step };
+    const step = Math.max(1, Math.round(settings.width / picture.width)); // the side of a pixel, in tiles
+    this.#busiest = { x: pixel.x * step, y: pixel.y * step };
     this.#changedMs = performance.now();
   }
 
   /** The tile around which the overview has changed most, or null if it has not changed recently. */
   get busiest(): Point | null {
     return performance.now() - this.#changedMs < RECENT_MS ? this.#busiest : null;
-  }
-
-  /** The drawings in the last overview, or null if there is none to read. */
-  get paint(): Paint | null {
-    if (this.#pixels === null) return null;
-    const { width, data } = this.#pixels;
-    const pixels = new Uint32Array(data.buffer);
-    const step = this.#step;
-    const pixelAt = ({ x, y }: Point) => pixels[Math.floor(y / step) * width + Math.floor(x / step)] ?? this.#blank;
-    return { step, has: (tile) => difference(pixelAt(tile), this.#blank) > NOISE_MAX };
   }
 }
 

@@ -81,11 +81,6 @@ export class Stage {
   /** Called before drawing, in an animation frame or in a step of a drag. */
   onFrame: () => void = () => {};
   /**
-   * May change a tap before it is handled. features/action uses this to zoom towards a nearby drawing instead of
-   * into a blank area.
-   */
-  adjustTap: (tap: Tap) => Tap = (tap) => tap;
-  /**
    * While this is set, setSettings ignores settings.openArea, the part of the board that is open to players.
    * The tiles outside that area are then drawn too. Do not rename: the desk sets this field.
    */
@@ -111,7 +106,7 @@ export class Stage {
     this.#input = new Input(this.canvas, this.camera, {
       moved: () => this.moved(),
       dragged: () => this.#dragged(),
-      tap: (tap) => this.#tap(this.adjustTap(tap)),
+      tap: (tap) => this.#tap(tap),
       stroke: (from, to) => events.stroke(this.camera.tileAt(from.px, from.py), this.camera.tileAt(to.px, to.py)),
       hover: (at) => {
         if (at === this.#mouse) return; // both are null: the mouse was off the canvas already
