@@ -104,7 +104,7 @@ export class TemplateGuide implements Guide {
 
   /** Cancels the queued tiles of the player's own template, if a move or a correction has made them wrong. */
   #cancelOutdated(queue: readonly ColouredTile[]): void {
-    const { session, placing, ui } = this.#page;
+    const { session, ui } = this.#page;
     if (session.disarmAt === undefined) return; // a page from before an upgrade lacks it
     const idOf = (tile: ColouredTile) => `${keyOf(tile)},${tile.colour}`;
     const wants = (entry: Visible, { x, y, colour }: ColouredTile) => entry.template.colourAt(x, y) === colour;
@@ -119,7 +119,6 @@ export class TemplateGuide implements Guide {
     }
     if (outdated.length === 0) return;
     for (const { x, y } of outdated) session.disarmAt(x, y);
-    placing.sender.lastCount = 1; // or Cancel would take older tiles in their place
     ui.toast(t("template.unqueued"));
   }
 
@@ -241,18 +240,18 @@ export class TemplateGuide implements Guide {
       return false;
     }
     this.#aiming = false;
-    let placed = 0;
+    const placed: ColouredTile[] = [];
     for (const tile of this.#batchFrom(target, Math.min(most, this.batchSize))) {
       this.#select(tile.colour);
       if (!(await placing.place(tile))) break;
       this.#own.set(keyOf(tile), performance.now());
-      placed++;
+      placed.push(tile);
     }
-    if (placed === 0) return false;
-    if (placed > 1) placing.sender.lastCount = placed; // one Cancel takes them all back
+    if (placed.length === 0) return false;
+    placing.sender.lastAction = placed; // one Cancel takes them all back
     if (this.target === target) this.#advance();
     else this.present();
-    return placed === 1;
+    return placed.length === 1;
   }
 
   /** Returns a tile of the current template and the wrong ones after it, at most `size` in all. */

@@ -72,14 +72,14 @@ export class Marks {
     await this.#session.join(); // signing a guest in can take seconds, in which the player may mark and unmark tiles
     const marks = this.tiles.filter((mark) => markedAtPress.includes(mark));
     this.remove((mark) => marks.includes(mark));
-    let count = 0; // the marks that were sent or queued so far
+    const placed: ColouredTile[] = []; // the marks that were sent or queued so far
     for (const [i, mark] of marks.entries()) {
-      const fits = count === 0 || !this.#session.queueFull; // only the first mark may replace a queued tile
+      const fits = placed.length === 0 || !this.#session.queueFull; // only the first mark may replace a queued tile
       let sentOrQueued = false;
       if (fits) sentOrQueued = await this.#sender.send(mark);
       if (sentOrQueued) {
-        count++;
-        this.#sender.lastCount = count; // Escape will cancel the queued tiles of this press
+        placed.push(mark);
+        this.#sender.lastAction = placed; // Escape will cancel the queued tiles of this press
         continue;
       }
       const hasColourAlready = this.#session.board.colourAt(mark.x, mark.y) === mark.colour;

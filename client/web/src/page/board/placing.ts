@@ -63,6 +63,13 @@ interface SelectOptions {
   withoutMouse?: boolean;
 }
 
+/** What a double tap needs to know of its first tap. */
+interface EarlierTap {
+  /** Null if the tap was outside the board, or the view was zoomed out too far to aim. */
+  readonly aimedAt: Point | null;
+  readonly marksBefore: readonly ColouredTile[];
+}
+
 export class Placing {
   /** Helps to paint a template; null until the templates feature sets it. */
   guide: Guide | null = null;
@@ -81,6 +88,7 @@ export class Placing {
   #selected: Point | null = null;
   #forPlacing = false;
   #withoutMouse = false;
+  #lastTap: EarlierTap = { aimedAt: null, marksBefore: [] };
   #timerWords: TimerWords = { state: "unknown", text: "", clock: "" };
 
   constructor(
@@ -207,15 +215,14 @@ export class Placing {
 
   /** Handles a tap or a click. `tile` is null outside the board. */
   tap({ px, py, touch, inspect, eyedropper, repeated, shift }: Tap, tile: Point | null): void {
-    // Two quick taps zoom in, unless they mark two different tiles.
-    // During a flight they always zoom in, because the board may have moved between the taps.
-    // If the first tap has marked a tile, that tile is #selected. Otherwise #selected may be an older mark.
-    const marksAnotherTile = this.marking && !sameTile(tile, this.#selected) && !this.#stage.camera.flying;
-    if (touch && repeated && !marksAnotherTile) {
-      // Unmark the selected tile, on the assumption that the first tap has marked it.
-      this.#marks.remove((mark) => sameTile(mark, this.#selected));
+    if (touch && repeated && !this.#marksAnotherTile(tile)) {
+      // Two quick taps only zoom in. The first may have made or removed a mark, so take that back.
+      const { marksBefore } = this.#lastTap;
+      if (this.#marks.tiles !== marksBefore) this.#marks.set(marksBefore);
       return this.#stage.zoomBy(px, py, 2);
     }
+    const canAim = this.#stage.camera.view.zoom >= ZOOM_AIM;
+    this.#lastTap = { aimedAt: canAim ? tile : null, marksBefore: this.#marks.tiles };
     this.#cursor.set(null);
     if (tile === null) return this.select(null);
     if (this.onPick) return this.onPick(tile); // a moderator's tool takes the tile
@@ -246,6 +253,13 @@ export class Placing {
     const canMarkSeveral = this.#marks.limit > 1;
     if (canMarkSeveral && this.#refusalText(tile) === "") this.#mark(tile);
     else this.select(tile, { forPlacing: true, withoutMouse: true });
+  }
+
+  /** Reports whether the second of two quick taps is meant to mark its tile, and not to zoom in. */
+  #marksAnotherTile(tile: Point | null): boolean {
+    const { aimedAt } = this.#lastTap;
+    if (aimedAt === null || this.#stage.camera.flying) return false; // the board may have moved between the taps
+    return this.marking && !sameTile(tile, aimedAt);
   }
 
   /**
@@ -393,12 +407,11 @@ export class Placing {
     this.#ui.say(this.#palette.name(colour));
   }
 
-  /** Handles Escape. Each press undoes one thing. */
+  /** Handles Escape. Each press undoes one thing. Only the Cancel button reaches tiles of earlier actions. */
   escape(): void {
     if (this.marking) this.#clearMarksAndSelection();
-    else if (this.#selected !== null && !this.#forPlacing) this.select(null); // closes the card
-    else if (this.#session.armed !== null) this.sender.cancel(); // cancels the tiles that were queued last
     else if (this.#selected !== null) this.select(null);
+    else if (this.sender.lastActionIsQueued) this.sender.cancel();
     else if (this.#palette.colour !== null) this.#palette.drop(); // deselects the colour
   }
 
@@ -423,7 +436,6 @@ export class Placing {
     await this.#session.join(); // gives a visitor an anonymous identity, if they need one
     const sentOrQueued = await this.sender.send({ ...tile, colour });
     if (!sentOrQueued) return false;
-    this.sender.lastCount = 1; // if the tile is queued, Escape will cancel only this tile
     // If the player has selected another tile during the waits above, that selection stays.
     if (selectedBefore !== null && this.#selected === selectedBefore) this.select(null);
     return true;

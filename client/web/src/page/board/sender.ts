@@ -1,6 +1,7 @@
 // Hands tiles to the session's queue, cancels them, and shows the toasts about queued tiles.
 
 import type { ColouredTile } from "../../engine/scene.ts";
+import type { Point } from "../../protocol/grid.ts";
 import type { Refusal } from "../../protocol/refusals.ts";
 import { t } from "../base/i18n.ts";
 import { undoDelayMs, type Prefs } from "../base/prefs.ts";
@@ -13,10 +14,10 @@ const escapeCancelsText = () => t("place.held");
 
 export class Sender {
   /**
-   * How many tiles the player's last action (a click, Enter or Place) has queued or sent. `cancel` takes back that
-   * many. Callers set this after `send`: Placing.place, Marks.place and the template's guide.
+   * The tiles of the player's last action: a click, Enter or Place. `send` sets this to its one tile. An action with
+   * several tiles sets it after that. Do not rename: features use this name.
    */
-  lastCount = 1;
+  lastAction: readonly Point[] = [];
   readonly #session: RemoteSession;
   readonly #ui: UI;
   readonly #prefs: Prefs;
@@ -37,8 +38,11 @@ export class Sender {
     const replaced = queueFull && !queue.some((other) => sameTile(other, tile)) ? newestQueued : null;
     const singleSlotQueue = settings?.savedTurns === 1;
     const undoMs = undoDelayMs(this.#prefs, settings?.cooldownMs ?? 0);
+    const actionBefore = this.lastAction;
+    this.lastAction = [tile]; // before the wait, in which the player may press Escape
     const result = await this.#session.place(tile.x, tile.y, tile.colour, undoMs);
     if (!result.ok) {
+      this.lastAction = actionBefore;
       this.#refused(result.code);
       return false;
     }
@@ -64,10 +68,19 @@ export class Sender {
     for (const text of [t("place.armed"), t("place.keepOpen"), escapeCancelsText()]) this.#ui.dismiss(text);
   }
 
-  /** Cancels the tiles of the player's last action, if they are still queued. */
+  /** Whether a tile of the player's last action still waits in the queue. */
+  get lastActionIsQueued(): boolean {
+    return this.#session.queue.some((queued) => this.lastAction.some((tile) => sameTile(tile, queued)));
+  }
+
+  /** Cancels the queued tiles of the player's last action. If there are none, it cancels the newest queued tile. */
   cancel(): void {
-    for (let i = 0; i < this.lastCount; i++) this.#session.disarm();
-    this.lastCount = 1;
+    if (this.lastActionIsQueued) {
+      for (const { x, y } of this.lastAction) this.#session.disarmAt(x, y);
+    } else {
+      this.#session.disarm();
+    }
+    this.lastAction = [];
     this.tell(t("place.disarmed"));
   }
 
