@@ -367,6 +367,9 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 
 func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	h := &wire.ChunkHashes{Tick: s.frameNumber}
+	if r.Cols*r.Rows == 0 { // a page's probe, which is most frequent during an overload
+		return h
+	}
 	for id, version := range s.table {
 		if containsChunk(r, id) && len(h.Chunks) < wire.HashesChunksMax {
 			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: version.Sequence, Tiles: version.TilesHash})

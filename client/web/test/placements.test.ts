@@ -293,6 +293,46 @@ test("a new name keeps the waiting tile, but a later change of user does not", a
   assert.deepEqual(f.log.filter((line) => line.startsWith("renamed")), ["renamed ann"]);
 });
 
+const isSilent = ({ session: { state } }: Fixture) => state.kind === "live" && state.silent === true;
+
+test("a node that answers neither a tile nor a probe counts as silent, until it sends anything", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.clock.advance(7900);
+  assert.ok(!isSilent(f));
+  f.clock.advance(200);
+  assert.ok(isSilent(f));
+  f.clock.advance(10_000);
+  assert.deepEqual([isSilent(f), f.count("getHashes"), f.connections], [true, 1, 1]);
+  f.receive({ type: "chunkHashes", tick: f.model.tick, chunks: [] });
+  assert.ok(!isSilent(f));
+  f.accept(f.last("place"));
+  f.frame();
+  f.assertConverged();
+});
+
+test("a slow node does not count as silent, and keeps its connection", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4); // waits for a slow store
+  const events = f.log.length;
+  for (let second = 0, answered = 0; second < 60; second += 4) {
+    f.clock.advance(4000);
+    if (f.count("getHashes") === answered) continue;
+    f.clock.advance(900); // an overloaded node takes up to 4 s
+    f.receive({ type: "chunkHashes", tick: f.model.tick, chunks: [] });
+    answered++;
+  }
+  assert.deepEqual([f.log.slice(events), f.connections, f.session.divergences], [[], 1, 0]);
+});
+
+test("a quiet node gets no probe while no tile waits for its answer", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.accept(f.last("place"));
+  f.clock.advance(20_000);
+  assert.deepEqual([isSilent(f), f.count("getHashes")], [false, 0]);
+});
+
 test("a change of user drops the pending placement", async () => {
   const f = await liveFixture();
   f.placements.place(60, 60, 4);

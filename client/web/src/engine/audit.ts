@@ -2,7 +2,7 @@
 // the hash of each chunk, one rectangle at a time. Chunks that differ are marked as behind, so that the session repairs
 // them. board.ts defines "behind" and "ahead".
 
-import type { ChunkRect } from "../protocol/grid.ts";
+import { NO_CHUNKS, type ChunkRect } from "../protocol/grid.ts";
 import { sameWord } from "../protocol/hash.ts";
 import { HASHES_CHUNKS_MAX, type ChunkHashes, type Heartbeat } from "../protocol/wire.ts";
 import type { Board } from "./board.ts";
@@ -70,6 +70,13 @@ export class Audit {
     const { col, row, cols, rows } = this.#board.scope;
     const step = Math.max(1, Math.floor(HASHES_CHUNKS_MAX / Math.max(1, cols)));
     for (let r = 0; r < rows; r += step) this.#rects.push({ col, row: row + r, cols, rows: Math.min(step, rows - r) });
+    this.#requestNext();
+  }
+
+  /** Makes the node send an answer, by requesting the hashes of no chunks. An outstanding request serves as well. */
+  probe(): void {
+    if (this.#rects.length > 0) return;
+    this.#rects.push(NO_CHUNKS);
     this.#requestNext();
   }
 

@@ -105,7 +105,7 @@ export type SessionState =
   | { readonly kind: "connecting" }
   | { readonly kind: "loading" } // the board is downloading
   | { readonly kind: "catchingUp"; readonly chunks: number } // this many chunks are behind or not loaded
-  | { readonly kind: "live" }
+  | { readonly kind: "live"; readonly silent?: boolean } // silence.ts explains `silent`
   // The session reconnects at untilMs, in monotonic time. `busy` and `signedOut` say why the server has closed the
   // connection.
   | { readonly kind: "waiting"; readonly untilMs: number; readonly busy?: boolean; readonly signedOut?: boolean }

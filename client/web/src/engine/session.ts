@@ -16,6 +16,7 @@ import {
   CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, type Connection, type Message, type LiveFeedSync,
   type SessionDeps, type SessionEvents, type SessionState, type Sync, type SyncHost,
 } from "./session-deps.ts";
+import { Silence } from "./silence.ts";
 import { SocketSync } from "./socket-sync.ts";
 import { Timers } from "./timers.ts";
 
@@ -32,6 +33,7 @@ const SILENT_HEARTBEATS_MAX = 2.5; // a connection that is silent for this many 
 const SETTINGS_ACTIVE_MS = 1000; // the usual time until new settings reach the node that counts the user's turns
 
 const LIVE: SessionState = { kind: "live" };
+const SILENT: SessionState = { kind: "live", silent: true };
 
 // Close codes, as docs/protocol.md lists them.
 const CLOSE_PROTOCOL_ERRORS: readonly number[] = [1003, 1009, 4002]; // text frame, too big, malformed
@@ -61,6 +63,7 @@ export class Session {
   #online = 0; // people with a websocket, who would reconnect together. People who poll do not count
 
   readonly #timers: Timers;
+  readonly #silence: Silence;
   readonly #syncHost: SyncHost;
   readonly #socketSync: SocketSync;
   #feedSync: LiveFeedSync | null = null; // null until the session polls
@@ -70,7 +73,18 @@ export class Session {
     this.#deps = deps;
     this.#events = events;
     this.#timers = new Timers(deps.clock);
-    const send = (m: wire.ClientMessage) => this.#connection?.send(m);
+    this.#silence = new Silence(this.#timers, {
+      probe: () => {
+        if (!this.polling) this.#socketSync.audit.probe(); // the live feed answers every second anyway
+      },
+      changed: () => {
+        if (this.#state.kind === "live") this.#setState(this.#liveState);
+      },
+    });
+    const send = (m: wire.ClientMessage) => {
+      if (m.type === "place") this.#silence.expectAnswer();
+      this.#connection?.send(m);
+    };
     this.#syncHost = { send, subscription: () => events.subscription(), changed: () => this.#onBoardChanged() };
     this.#sync = this.#socketSync = new SocketSync(deps, this.board, this.#syncHost);
     const session = this; // in the getters below, `this` is the object literal
@@ -95,6 +109,10 @@ export class Session {
 
   get state(): SessionState {
     return this.#state;
+  }
+
+  get #liveState(): SessionState {
+    return this.#silence.detected ? SILENT : LIVE;
   }
 
   get settings(): Settings | null {
@@ -218,6 +236,7 @@ export class Session {
     const connection = this.#connection;
     this.#connection = null;
     this.#sync.stop();
+    this.#silence.reset();
     this.#timers.cancel("reconnect", "watchdog", "place", "turns"); // placements.ts and turns.ts set the last two
     connection?.close();
   }
@@ -248,6 +267,7 @@ export class Session {
 
   #receive(m: Message): void {
     this.#lastMessageMs = this.#deps.clock.now();
+    this.#silence.reset();
     if (m.type === "hello") return this.#onHello(m);
     if (!this.#hasHello) return;
     switch (m.type) {
@@ -367,7 +387,7 @@ export class Session {
       if (sentWhole(this.#settings!)) this.#setState({ kind: "loading" });
     } else if (this.subscribed) {
       const behind = this.board.behindCount();
-      this.#setState(behind === 0 ? LIVE : { kind: "catchingUp", chunks: behind });
+      this.#setState(behind === 0 ? this.#liveState : { kind: "catchingUp", chunks: behind });
     }
   }
 

@@ -40,7 +40,8 @@ export class ConnectionStatus {
       const boardAtMs = hasBoard ? this.#lostAtMs : savedAtMs;
       const boardTime = boardAtMs === undefined ? "" : momentWords(boardAtMs, serverNow());
       const words = stateWords(state, browserClock.now(), boardTime, navigator.onLine);
-      ui.setStatus(state.kind, words, state.kind === "waiting");
+      const silent = state.kind === "live" && state.silent;
+      ui.setStatus(silent ? "waiting" : state.kind, words, state.kind === "waiting");
     }
     this.#setConnected(isConnected(state) && state.kind !== "loading");
   }

@@ -19,7 +19,7 @@ export function stateWords(s: SessionState, nowMs: number, boardTime: string, on
     case "catchingUp":
       return t("status.catchingUp", { n: s.chunks });
     case "live":
-      return t("status.live");
+      return t(s.silent ? "status.silent" : "status.live");
     case "waiting":
       if (!onLine) return withBoardTime(t("status.offline"));
       return withBoardTime(t(s.busy ? "status.busy" : "status.waiting", { s: Math.max(1, Math.ceil((s.untilMs - nowMs) / 1000)) }));
