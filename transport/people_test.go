@@ -405,3 +405,23 @@ func TestRenamedPlayerRenewsANameWithoutAnOwner(t *testing.T) {
 	h.wantMe(h.authHeader(h.login("Robert", bob)), "Robert/")
 	wantProblem(t, "a stranger", h.login("Robert"), 409, problem.NameTaken)
 }
+
+// A page that polls keeps its queued tiles after a rename, and must drop them when somebody else signs in.
+func TestIdentityOutlastsARename(t *testing.T) {
+	h := start(t, nil)
+	h.fake.known = []board.UserID{"bob"}
+	type me struct{ User, Identity string }
+	ask := func(who string) (answer me) {
+		decodeOK(t, h.do("GET", "/api/v1/me", "", who), &answer)
+		return answer
+	}
+	bob := h.authHeader(h.login("bob"))
+	before := ask(bob)
+	wantStatus(t, "the rename", h.admin("POST", "/admin/v1/people/rename", `{"user":"bob","name":"Robert"}`), 200)
+	if after := ask(bob); after != (me{"Robert", before.Identity}) {
+		t.Errorf("%+v became %+v", before, after)
+	}
+	if ann := ask(h.authHeader(h.login("ann"))); ann.Identity == before.Identity {
+		t.Errorf("ann and bob share the identity %q", ann.Identity)
+	}
+}

@@ -2,6 +2,8 @@ package signin
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"net/http"
 
 	"github.com/placed-board/placed/board"
@@ -13,6 +15,8 @@ import (
 type Me struct {
 	// User is the caller's name, cut to board.UserBytesMax bytes. It is empty if they are not signed in.
 	User board.UserID `json:"user"`
+	// Identity stays the same when the caller is renamed, and differs between users.
+	Identity string `json:"identity,omitempty"`
 	// DisplayName is the whole name, if User is only its beginning.
 	DisplayName board.Name  `json:"display_name,omitempty"`
 	Anonymous   bool        `json:"anonymous"`
@@ -44,6 +48,7 @@ func (a *API) GetMe(w http.ResponseWriter, r *http.Request) error {
 	}
 	return httpjson.Write(w, http.StatusOK, Me{
 		User:          who.Name.Short(),
+		Identity:      identityOf(who.User),
 		DisplayName:   who.Name.Long(),
 		Anonymous:     who.Anonymous,
 		Role:          who.Role,
@@ -53,4 +58,10 @@ func (a *API) GetMe(w http.ResponseWriter, r *http.Request) error {
 		BannedUntilMs: status.BannedUntil,
 		Reason:        status.BanReason,
 	})
+}
+
+// identityOf returns a hash of a user's ID, because the ID itself never leaves the nodes.
+func identityOf(user board.UserID) string {
+	sum := sha256.Sum256([]byte(user))
+	return hex.EncodeToString(sum[:8])
 }

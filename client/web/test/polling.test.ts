@@ -300,7 +300,7 @@ test("a better estimate of the node's time does not shorten the cooldown", async
 });
 
 test("the page finds a ban, its end, a shorter cooldown and a new name", async () => {
-  const f = await fixture({ me: ANN }).start();
+  const f = await fixture({ me: { ...ANN, identity: "a" } }).start();
   assert.ok(f.log.includes("groups followed,"));
   f.me = { ...ANN, banned_until_ms: f.nodeMs + 1e6 };
   f.answers = [{ verdict: "refused", code: Code.banned }];
@@ -311,10 +311,27 @@ test("the page finds a ban, its end, a shorter cooldown and a new name", async (
   f.me = ANN;
   f.change({ cooldown_ms: 0 });
   await f.until(() => f.session.placements.cooldown.leftMs() === 0, 3000);
-  f.me = { ...ANN, user: "bea" };
+  f.me = { ...ANN, user: "bea", identity: "a" };
   await f.until(() => f.log.includes("renamed ann"), 31_000);
   f.edited = [{ id: "followed", version: 2 }];
   await f.until(() => f.log.includes("edited followed"), 3000);
+});
+
+test("a new name keeps the queued tile, but another account drops it", async () => {
+  const waiting = { ...ANN, wait_ms: 3_600_000 };
+  const cases = [
+    { before: "a", after: "a", kept: true },
+    { before: "a", after: "b", kept: false },
+    { before: "", after: "", kept: false }, // a node of 0.6.0 does not tell
+  ];
+  for (const { before, after, kept } of cases) {
+    const f = await fixture({ me: { ...waiting, ...(before && { identity: before }) } }).start();
+    assert.deepEqual(f.session.placements.place(7, 7, 15), { ok: true, armed: true });
+    f.me = { ...ANN, user: "bea", ...(after && { identity: after }) };
+    await f.until(() => f.session.user === "bea", 31_000);
+    await f.run(5000);
+    assert.deepEqual([f.placements.length > 0, f.log.includes("renamed ann")], [kept, kept], `${before}, ${after}`);
+  }
 });
 
 test("a newcomer's page finds that the host has lifted the wait, and then stops asking", async () => {

@@ -21,7 +21,8 @@ export const CLOSE_SIGNED_OUT = 4003;
 
 /** A message of the websocket, or of a connection that polls. */
 export type Message =
-  | Exclude<wire.ServerMessage, wire.Hello>
+  | Exclude<wire.ServerMessage, wire.Hello | wire.Move>
+  | (wire.Move & { readonly otherAccount?: boolean }) // only polling can find that somebody else has signed in
   | (wire.Hello & { newFeedSync?(board: Board, host: SyncHost): LiveFeedSync }) // only polling sets newFeedSync
   // One second of the live feed, with an estimate of the node's time.
   | { readonly type: "second"; readonly second: wire.Second; readonly serverMs: number }

@@ -292,10 +292,8 @@ export class Session {
       case "groups":
         return this.#events.groups(m);
       case "move": // the node asks the page to reconnect within withinMs; jitter spreads the reconnects
-        // The node sends 0 when the user's name or role has changed. Polling sends 0 for any other name or role that it
-        // finds, and cannot tell a rename from a change of account.
-        if (m.withinMs === 0) {
-          this.expectRename();
+        if (m.withinMs === 0) { // the user's name or role has changed
+          if (!m.otherAccount) this.expectRename();
           this.announcedChanges++;
         }
         if (!this.#timers.has("reconnect")) {

@@ -456,6 +456,8 @@ export type HistoryItem = {
 export type Me = {
     /** @description Empty: not signed in, and the rest is missing or 0. */
     readonly user: string;
+    /** @description An opaque text that stays the same when the user is renamed, and differs between users. Missing on a node of 0.6.0 or older. */
+    readonly identity?: string;
     readonly display_name?: DisplayName;
     readonly anonymous: boolean;
     /** @enum {string} */

@@ -197,8 +197,14 @@ export class PollConnection implements Connection {
     const isNewest = this.#checks.ask();
     const me = await this.#deps.feed.me().catch(() => null);
     if (me === null || !isNewest()) this.#scheduleRoutineCheck();
-    else if (me.user !== this.#me!.user || me.role !== this.#me!.role) this.#emit({ type: "move", withinMs: 0 });
+    else if (me.user !== this.#me!.user || me.role !== this.#me!.role) this.#announceChange(me);
     else this.#setStatus(me);
+  }
+
+  /** A node of 0.6.0 sends no identity. A new name then counts as another account, so that no tile changes hands. */
+  #announceChange({ identity }: Me): void {
+    const otherAccount = identity === undefined || identity !== this.#me!.identity;
+    this.#emit({ type: "move", withinMs: 0, otherAccount });
   }
 
   /** Emits the user's groups, turn and ban, and schedules the next check. */
