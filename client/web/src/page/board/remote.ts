@@ -22,12 +22,15 @@ import { rectHas, type Point } from "../../protocol/grid.ts";
 import type { Word } from "../../protocol/hash.ts";
 import type { Settings } from "../../protocol/settings.ts";
 import type { Tiles } from "../../protocol/wire.ts";
+import type { UserTile } from "../base/api.ts";
 
 /**
  * A reported cooldown is ignored if it is this close to the page's own countdown, so that a delayed report cannot
  * restart a finished cooldown.
  */
 const TOLERANCE_MS = 100;
+/** How long a tile stays in `justPlaced`. The node's history of a user usually lags by a second. */
+const JUST_PLACED_MS = 10_000;
 
 export class RemoteSession {
   /** The page's copy of the live board. */
@@ -56,6 +59,7 @@ export class RemoteSession {
   #lastCallID = 0;
   #statusAtMs = 0; // when the status arrived
   #keptParked = false;
+  #justPlaced: readonly UserTile[] = [];
   #unloadedChunks: ReadonlySet<number> = new Set();
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0,
@@ -117,6 +121,12 @@ export class RemoteSession {
   /** The placements that have left the queue but are not on the board yet, oldest first. */
   get pending(): readonly Pending[] {
     return this.#status.pending;
+  }
+
+  /** The user's tiles that the node has accepted in the last seconds, newest first. Its history may still lack them. */
+  get justPlaced(): readonly UserTile[] {
+    const sinceMs = (this.cooldown.serverMs ?? 0) - JUST_PLACED_MS;
+    return this.#justPlaced.filter(({ atMs }) => atMs > sinceMs);
   }
 
   /** The queued placements, oldest first. They wait for the cooldown or the undo delay. */
@@ -297,6 +307,9 @@ export class RemoteSession {
       }
     }
     for (const event of events) {
+      if (event.kind === "accepted") {
+        this.#justPlaced = [{ ...event.tile, atMs: this.cooldown.serverMs ?? 0 }, ...this.justPlaced];
+      }
       if (event.kind !== "answer") {
         this.onEvent(event);
         continue;
@@ -308,6 +321,7 @@ export class RemoteSession {
 
   /** Applies a status. Deadlines arrive as durations, because the worker has its own clock. */
   #setStatus(s: Status): void {
+    if (s.user !== this.user) this.#justPlaced = [];
     this.#status = s;
     if (s.state.kind === "waiting") {
       const untilMs = this.#clock.now() + s.state.untilMs; // the reported untilMs is a duration
