@@ -37,8 +37,8 @@ test("a closed board has ended, unless it is paused, loading or planned to open"
 test("the rankings alone give the totals and the podium", async () => {
   assert.deepEqual(await findOutcome({ rankings: async () => rankings(30), span: down, atlas: down }, false), {
     archived: 0, totals: { placements: 30, players: 4 }, complete: true,
-    winners: players.slice(0, 3).map((p) => ({ rank: p.rank, tiles: p.tiles, winners: [p], unlisted: 0 })),
-    groups: [{ rank: 1, tiles: 17, winners: groups, unlisted: 0 }],
+    winners: players.slice(0, 3).map((p) => ({ rank: p.rank, tiles: p.tiles, winners: [p], omitted: 0 })),
+    groups: [{ rank: 1, tiles: 17, winners: groups, omitted: 0 }],
   });
 });
 
@@ -49,7 +49,7 @@ test("the podium has everybody who shares a winning rank, and counts those beyon
     const counted = async () => ({ ...rankings(30), event: { ...period(30), standing } });
     const outcome = (await findOutcome({ rankings: counted, span: down, atlas: down }, false))!;
     assert.deepEqual(outcome.groups, outcome.winners);
-    return outcome.winners.map(({ rank, winners, unlisted }) => `${rank}: ${winners.length}+${unlisted}`);
+    return outcome.winners.map(({ rank, winners, omitted }) => `${rank}: ${winners.length}+${omitted}`);
   };
   const tie = (rank: number, length: number) => Array.from({ length }, () => rank);
   assert.deepEqual(await podium([]), []);

@@ -38,11 +38,11 @@ function singleItem({ rank, tiles }: Score, name: string): HTMLElement {
 }
 
 function sharedItem(step: Step<unknown>, names: readonly string[]): HTMLElement {
-  const { rank, unlisted } = step;
+  const { rank, omitted } = step;
   const tiles = t("ending.tilesStanding", { n: step.tiles });
   const tied = countWinners([step]);
   const parts: (Node | string)[] = names.flatMap((name) => [", ", h("bdi", {}, name)]).slice(1);
-  if (unlisted > 0) parts.push(" ", t("ending.moreTied", { n: unlisted }));
+  if (omitted > 0) parts.push(" ", t("ending.moreTied", { n: omitted }));
   return h("li", { "data-rank": rank },
     medal(rank),
     h("div", {}, h("p", {}, tied > 1 ? t("ending.tied", { n: tied, tiles }) : tiles), ...parts));

@@ -9,7 +9,7 @@ const MEDAL_RANK_MAX = 3;
 export interface Step<Entry> extends Score {
   readonly winners: readonly Entry[];
   /** How many more have this rank, but did not fit into the node's list. */
-  readonly unlisted: number;
+  readonly omitted: number;
 }
 
 /** Returns the steps of a podium, the best first. moreTied is how many share the list's last rank beyond its end. */
@@ -18,13 +18,13 @@ export function stepsOf<Entry extends Score>(list: readonly Entry[], moreTied = 
   for (let rank = 1; rank <= MEDAL_RANK_MAX; rank++) {
     const winners = list.filter((entry) => entry.rank === rank);
     if (winners.length === 0) continue;
-    const unlisted = rank === list.at(-1)!.rank ? moreTied : 0;
-    steps.push({ rank, tiles: winners[0]!.tiles, winners, unlisted });
+    const omitted = rank === list.at(-1)!.rank ? moreTied : 0;
+    steps.push({ rank, tiles: winners[0]!.tiles, winners, omitted });
   }
   return steps;
 }
 
 /** Counts everybody on a podium. */
 export function countWinners(steps: readonly Step<unknown>[]): number {
-  return steps.reduce((sum, step) => sum + step.winners.length + step.unlisted, 0);
+  return steps.reduce((sum, step) => sum + step.winners.length + step.omitted, 0);
 }
