@@ -54,6 +54,9 @@ type RankedGroup struct {
 	Name Name    `json:"name"`
 	Score
 	Placed int `json:"placed,omitempty"` // as in RankedPlayer
+
+	// Listed says that the group is in the directory. The projector and the ending name only such groups.
+	Listed bool `json:"listed,omitempty"`
 }
 
 // Scores are the scores of a player or a group in one period.

@@ -4104,6 +4104,7 @@ components:
         id: {type: string}
         name: {type: string}
         tiles: {type: integer, description: The sum over its current followers.}
+        listed: {type: boolean, description: The group is in the directory. Absent means false.}
         rank: {$ref: "#/components/schemas/Rank"}
         placed: {$ref: "#/components/schemas/RankedPlacements"}
     RankedPlacements:

@@ -66,6 +66,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 	s.rankings = rankings.New(rankings.Deps{
 		Source:   deps.Rankings,
 		Names:    deps.Names.Directory,
+		Groups:   deps.Groups,
 		Clients:  s.clients,
 		Settings: deps.Board.Settings,
 		Timeout:  cfg.QueryTimeout,

@@ -33,10 +33,17 @@ type Source interface {
 	Own(ctx context.Context, query board.OwnRanksQuery) (board.OwnRanks, error)
 }
 
+// Groups knows which groups are listed in the directory (package people/groups).
+type Groups interface {
+	// Known returns a group as this node has it now, or the zero Group.
+	Known(id board.GroupID) board.Group
+}
+
 // Deps are the dependencies of an API.
 type Deps struct {
 	Source   Source // nil if the node has no rankings
 	Names    naming.Directory
+	Groups   Groups
 	Clients  *limit.Clients
 	Settings func() board.SettingsRecord
 	Timeout  time.Duration // how long a request waits for its answer
@@ -84,13 +91,19 @@ func (a *API) GetRankings(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// encodeTopLists returns the top lists as JSON, with the players' names.
+// encodeTopLists returns the top lists as JSON, with the players' names and the groups' listings.
 func (a *API) encodeTopLists(ctx context.Context) (slowcache.Response, error) {
 	top, err := a.deps.Source.Top(ctx)
 	if err != nil {
 		return slowcache.Response{}, err
 	}
 	all := []board.TopLists{top.Event.Standing, top.Event.Placed, top.Hour.Standing, top.Hour.Placed}
+	for _, lists := range all {
+		for i := range lists.Groups {
+			group := &lists.Groups[i]
+			group.Listed = a.deps.Groups.Known(group.ID).Listed
+		}
+	}
 	err = naming.Apply(ctx, a.deps.Names, func(n naming.Namer) {
 		for _, lists := range all {
 			for i := range lists.Players {

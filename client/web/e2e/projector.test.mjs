@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { checkDesk, closePages, confirmStep, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
 import {
-  adminApi, api, assertAccessible, check, control, DESKTOP, ignoreFaults, open, paintWork, PHONE, RED, sendAs, settings,
-  shot, suite, until, waitPixel, WHITE,
+  adminApi, api, assertAccessible, check, control, DESKTOP, ignoreFaults, open, paintWork, PHONE, placeAs, RED, sendAs,
+  settings, shot, suite, until, waitPixel, WHITE,
 } from "./harness.mjs";
 
 const EDGE = { ...DESKTOP, url: process.env.PLACED_EDGE_URL };
@@ -53,6 +53,14 @@ check("the camera leaves its close-up while a report is open, and during a pause
   assert.ok(await page.evaluate(() => window.flashed_), "without a curtain, the board is visible");
 });
 
+check("an unlisted group stays off the projector, although it leads", async () => {
+  for (let x = 0; x < 6; x++) await placeAs("max", x, 0, 5);
+  const { token } = await api("/api/login/max", { method: "POST" });
+  await sendAs(token, "POST", "groups", { name: "Rude name" });
+  await waitVisible(pages.projector, /2\s*Night owls/, "#stream");
+  assert.doesNotMatch(await pages.projector.textContent("#stream"), /Rude name/);
+});
+
 check("one tap draws the curtain, and a reload shows no board", async () => {
   pages.host = await openWithRole({ ...PHONE, viewport: { width: 390, height: 664 } }, "host", "host");
   const { host, projector } = pages;
@@ -93,6 +101,7 @@ check("a projector that polls obeys both switches, also in the ending", async ()
   assert.doesNotMatch(await page.innerText("body"), /\bann\b|Night owls/);
   await settings({ projector_names_off: false });
   await waitVisible(page, "ann", "#ending-podium");
+  assert.deepEqual(await page.locator("#ending-groups strong").allTextContents(), ["Night owls"]);
   await settings({ curtain: true });
   await assertCovered(page);
 });

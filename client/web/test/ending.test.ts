@@ -14,7 +14,7 @@ import { CHUNK_TILES, chunkOf, tileIndex } from "../src/protocol/grid.ts";
 import { hasEnded, parseSettings } from "../src/protocol/settings.ts";
 
 const players = ["ann", "bob", "cy", "dee"].map((user, i) => ({ user, tiles: 9 - i, rank: i + 1, placed: 20 + i }));
-const groups = [{ id: "g1", name: "Reds", tiles: 17, rank: 1, placed: 41 }];
+const groups = [{ id: "g1", name: "Reds", tiles: 17, rank: 1, placed: 41, listed: true }];
 const period = (placements: number): PeriodRankings => ({ players: 4, placements, standing: { players, groups }, placed: { players: [], groups: [] } });
 const rankings = (placements: number): Rankings => ({ loading: false, at_ms: 1, event: period(placements), hour: period(0) });
 const down = () => Promise.reject(new Error("down"));
@@ -44,7 +44,7 @@ test("the rankings alone give the totals and the podium", async () => {
 
 test("the podium has everybody who shares a winning rank, and counts those beyond the list", async () => {
   const podium = async (ranks: number[], moreTied = 0) => {
-    const entries = ranks.map((rank, i) => ({ user: `u${i}`, id: `g${i}`, name: "", rank, tiles: 200 - rank }));
+    const entries = ranks.map((rank, i) => ({ user: `u${i}`, id: `g${i}`, name: "", listed: true, rank, tiles: 200 - rank }));
     const standing = { players: entries, groups: entries, more_tied_players: moreTied, more_tied_groups: moreTied };
     const counted = async () => ({ ...rankings(30), event: { ...period(30), standing } });
     const outcome = (await findOutcome({ rankings: counted, span: down, atlas: down }, false))!;
@@ -57,6 +57,17 @@ test("the podium has everybody who shares a winning rank, and counts those beyon
   assert.deepEqual(await podium([1, 1, 3, 3, 5]), ["1: 2+0", "3: 2+0"]);
   assert.deepEqual(await podium([1, ...tie(2, 99)], 40), ["1: 1+0", "2: 99+40"]);
   assert.deepEqual(await podium([1, 1, 1, ...tie(4, 97)], 40), ["1: 3+0"], "the long tie has won nothing");
+});
+
+test("the podium leaves out unlisted groups, and the others keep their ranks", async () => {
+  const entries = [
+    { id: "g1", name: "rude", rank: 1, tiles: 9 },
+    { id: "g2", name: "Reds", rank: 2, tiles: 8, listed: true },
+    { id: "g3", name: "private", rank: 2, tiles: 8 },
+  ];
+  const counted = async () => ({ ...rankings(30), event: { ...period(30), standing: { players, groups: entries } } });
+  const outcome = await findOutcome({ rankings: counted, span: down, atlas: down }, false);
+  assert.deepEqual(outcome!.groups, [{ rank: 2, tiles: 8, winners: [entries[1]], omitted: 0 }]);
 });
 
 const file = { title: "Spring", placements: 30, painters: 4 };

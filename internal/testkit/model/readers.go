@@ -329,6 +329,9 @@ func (g *game) readRankings(got, want *lines) {
 		}
 		for _, group := range top.Groups {
 			got.add("%s: %s has %d of %d tiles and rank %d", label, group.Name, group.Tiles, group.Placed, group.Rank)
+			modelled := g.groupAt(group.ID, forever)
+			got.add("%s: %s is listed: %t", label, group.ID, group.Listed)
+			want.add("%s: %s is listed: %t", label, group.ID, modelled.shown && modelled.listed)
 		}
 		check(equal("ties beyond the lists", top.MoreTiedPlayers+top.MoreTiedGroups, 0)) // no game fills a list
 		players, groups := g.tilesByName(painters)

@@ -409,6 +409,8 @@ export type RankedGroup = {
     readonly name: string;
     /** @description The sum over its current followers. */
     readonly tiles: number;
+    /** @description The group is in the directory. Absent means false. */
+    readonly listed?: boolean;
     readonly rank: Rank;
     readonly placed?: RankedPlacements;
 };

@@ -4,7 +4,7 @@ import type { Size } from "../../engine/scene.ts";
 import type { BoardView } from "../../engine/snapshot.ts";
 import type { PastSpan, RankedGroup, RankedPlayer, Rankings } from "../../protocol/api.gen.ts";
 import { CHUNK_SIZE, rectChunks, tileOrigin } from "../../protocol/grid.ts";
-import { stepsOf, type Step } from "../rankings/winners.ts";
+import { listedStepsOf, stepsOf, type Step } from "../rankings/winners.ts";
 
 export interface Outcome {
   /** The number of the finished event whose atlas has the picture, or 0 while the picture is on the board. */
@@ -41,7 +41,7 @@ export async function findOutcome(sources: Sources, blank: boolean): Promise<Out
   if (counted !== undefined && counted.placements > 0) {
     const { placements, players, standing } = counted;
     const winners = stepsOf(standing.players, standing.more_tied_players);
-    const groups = stepsOf(standing.groups, standing.more_tied_groups);
+    const groups = listedStepsOf(standing.groups, standing.more_tied_groups);
     return { archived: 0, totals: { placements, players }, winners, groups, complete: true };
   }
   const span = await sources.span();

@@ -1,6 +1,6 @@
 // Finds the winners in a top list. The ending and the projector bundle this file. Uses no DOM.
 
-import type { Score } from "../../protocol/api.gen.ts";
+import type { RankedGroup, Score } from "../../protocol/api.gen.ts";
 
 /** The worst rank that wins a medal. */
 const MEDAL_RANK_MAX = 3;
@@ -22,6 +22,16 @@ export function stepsOf<Entry extends Score>(list: readonly Entry[], moreTied = 
     steps.push({ rank, tiles: winners[0]!.tiles, winners, omitted });
   }
   return steps;
+}
+
+/**
+ * Returns the steps of the groups' podium, with only the groups that are listed in the directory. A host sees those,
+ * but may never have seen the name of another group. The ranks stay those of the rankings.
+ */
+export function listedStepsOf(groups: readonly RankedGroup[], moreTied = 0): Step<RankedGroup>[] {
+  return stepsOf(groups, moreTied)
+    .map((step) => ({ ...step, winners: step.winners.filter((group) => group.listed) }))
+    .filter((step) => step.winners.length > 0);
 }
 
 /** Counts everybody on a podium. */

@@ -6,7 +6,7 @@ import { dateLocale } from "../../page/base/time.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import type { Config } from "../../protocol/api.gen.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
-import { countWinners, stepsOf } from "../rankings/winners.ts";
+import { countWinners, listedStepsOf } from "../rankings/winners.ts";
 import { qrCode } from "../share/qr.ts";
 import { invitationOf } from "./invitation.ts";
 
@@ -91,9 +91,10 @@ export class Sidebar {
     if (rankingsOff || groupsOff) return;
     const lists = (await fetchRankings()).event?.standing;
     const groups = lists?.groups ?? [];
-    this.#groups.replaceChildren(...groups.slice(0, GROUPS_MAX).map(({ rank, name, tiles }) =>
+    const leaders = groups.filter((group) => group.listed).slice(0, GROUPS_MAX);
+    this.#groups.replaceChildren(...leaders.map(({ rank, name, tiles }) =>
       h("li", {}, h("span", { class: "rank", "data-rank": rank }, numberText(rank)), h("strong", {}, name), numberText(tiles))));
-    const moreTied = countWinners(stepsOf(groups, lists?.more_tied_groups)) - GROUPS_MAX;
+    const moreTied = countWinners(listedStepsOf(groups, lists?.more_tied_groups)) - leaders.length;
     if (moreTied > 0) this.#groups.append(h("li", {}, t("stream.moreTied", { n: moreTied })));
   }
 }
