@@ -2,10 +2,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seeded } from "../e2e/seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
+import { captionLines } from "../src/features/share/caption.ts";
 import { Gif, indexColours } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
 import { closeUp, closeUpZoom } from "../src/features/stream/close-up.ts";
 import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
+
+test("a caption has the board's address, unless only this machine can open it", () => {
+  assert.deepEqual(captionLines("Class", "http://192.168.1.5:8080/?view=stream"), ["Class", "192.168.1.5:8080"]);
+  assert.deepEqual(captionLines("", "https://localhost.example/art/", "(3, 4)"), ["localhost.example/art · (3, 4)"]);
+  for (const host of ["127.0.0.1", "127.1.2.3", "localhost", "localhost.", "board.localhost", "[::1]", "0.0.0.0", "[::]"]) {
+    const href = `http://${host}:8080/`;
+    assert.deepEqual(captionLines("Class", href), ["Class"], host);
+    assert.deepEqual(captionLines("", href, "(3, 4)"), ["(3, 4)"], host);
+    assert.deepEqual(captionLines("", href), ["placed"], host);
+  }
+});
 
 /** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
 function firstFrame(gif: Uint8Array): number[] {

@@ -10,7 +10,8 @@ import { loadLogo } from "../about/attachments.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
-import { boardAddress, drawSpot, pngOf, retrying } from "../share/media.ts";
+import { boardAddress } from "../share/caption.ts";
+import { drawSpot, pngOf, retrying } from "../share/media.ts";
 import { spotAround, type Spot } from "../share/spot.ts";
 
 /** In pixels. Social networks show a picture of 4:5 without cropping it. */
@@ -63,7 +64,7 @@ export async function makeCard(session: RemoteSession, scene: Scene, signal: Abo
     write(label, half, middle + 12, 34, SOFT);
     write(value, { ...half, x: half.x + FIGURES.width / 2 }, middle + 24, 68, i === 0 ? GOLD : INK);
   });
-  write(boardAddress(), PICTURE, 1310, 36, SOFT);
+  write(boardAddress(location.href), PICTURE, 1310, 36, SOFT);
   return pngOf(ctx.canvas);
 }
 

@@ -5,7 +5,8 @@ import type { PageParts } from "../../page/features.ts";
 import { sentWhole, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { fetchOK } from "../rankings/server.ts";
-import { boardAddress, makeFilm, makePicture, pause, retrying } from "../share/media.ts";
+import { captionLines } from "../share/caption.ts";
+import { makeFilm, makePicture, pause, retrying } from "../share/media.ts";
 import type { Maker } from "../share/preview.ts";
 import { makeCard } from "./card.ts";
 import type { Pace } from "./pace.ts";
@@ -25,7 +26,8 @@ export function makersOf(page: PageParts, archived: number, pace: Pace, describe
   const palette = () => session.settings!.palette.map((e) => e.rgb);
   const picture: Maker = async () => {
     const { title, logoId } = session.settings!;
-    return makePicture(session.board, scene, spot(), palette(), { logo: await loadLogo(logoId), lines: [[title, boardAddress()].filter(Boolean).join(" · ")] });
+    const lines = [captionLines(title, location.href).join(" · ")];
+    return makePicture(session.board, scene, spot(), palette(), { logo: await loadLogo(logoId), lines });
   };
   const paced = (make: Maker): Maker => async (signal, progress) => {
     await pause(pace.costlyWaitMs(performance.now()));

@@ -8,8 +8,9 @@ import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
 import { overlap, sentWhole, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
+import { captionLines } from "./caption.ts";
 import { choices } from "./choices.ts";
-import { boardAddress, makeFilm, makePicture } from "./media.ts";
+import { makeFilm, makePicture } from "./media.ts";
 import { Preview } from "./preview.ts";
 import { download, saveBoard } from "./save.ts";
 import { spotInView, type Spot } from "./spot.ts";
@@ -36,7 +37,7 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
     if (kind === "film" && !session.hasBoard) throw new Error(t("error.unreachable"));
     if (kind === "film") return makeFilm(session, spot, palette, signal, progress);
     const { title, logoId } = session.settings ?? size;
-    const lines = [title, `${boardAddress()} · (${x}, ${y})`].filter(Boolean);
+    const lines = captionLines(title, location.href, `(${x}, ${y})`);
     return makePicture(renderer.board, renderer.scene, spot, palette, { logo: await loadLogo(logoId), lines });
   });
   const copy = async () => {

@@ -14,6 +14,7 @@ import { loadLogo } from "../about/attachments.ts";
 import { fetchOK } from "../rankings/server.ts";
 import { hidesPixels } from "../templates/picture.ts";
 import type { Pixels } from "../templates/pixels.ts";
+import { captionLines } from "./caption.ts";
 import { Gif, indexColours } from "./gif.ts";
 import { encodePNG } from "./png.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
@@ -30,9 +31,6 @@ const ENDING_MS = 1600;
 const ATTEMPTS_MAX = 10;
 
 export const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** The board's address as people type it. */
-export const boardAddress = () => location.host + location.pathname.replace(/\/$/, "");
 
 /** Returns the size at which to cut a spot for a picture of this size: at most one tile for each pixel. */
 const cutSize = (spot: Spot, picture: Size) => (spot.width > picture.width || spot.height > picture.height ? picture : spot);
@@ -106,7 +104,7 @@ export async function pngOf(canvas: HTMLCanvasElement): Promise<Blob> {
 /** Draws the caption of a film: that of a picture, at the film's scale. It is empty if the browser hides pixels. */
 async function filmCaption({ title, logoId }: Settings, width: number): Promise<Pixels> {
   if (hidesPixels()) return { width, height: 0, data: new Uint8ClampedArray() };
-  const caption = { logo: await loadLogo(logoId), lines: [title, boardAddress()].filter(Boolean) };
+  const caption = { logo: await loadLogo(logoId), lines: captionLines(title, location.href) };
   const scale = FILM_PX / PICTURE_PX;
   const height = caption.lines.length * CAPTION_PX * scale;
   const ctx = h("canvas", { width, height }).getContext("2d")!;

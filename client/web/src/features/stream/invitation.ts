@@ -1,7 +1,8 @@
 // Builds and parses the projector's link. The desk bundles this file. It uses no DOM.
 // The host's choices are in the fragment, which no server or cache sees: #join=ADDRESS&code=ROOM-CODE.
 
-export const isLocal = (address: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+const LOCAL_HOST = /^((.+\.)?localhost\.?|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
+export const isLocal = (address: string) => LOCAL_HOST.test(new URL(address).hostname);
 const hasName = (address: string) => !isLocal(address) && !/^([\d.]+|\[.*\])$/.test(new URL(address).hostname);
 
 function isWebAddress(text: string): boolean {
