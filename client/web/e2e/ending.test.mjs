@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, SOON_MS, suite, text, tokens,
-  until, WAIT, waitLive, WHITE,
+  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, shot, SOON_MS, suite, text,
+  tokens, until, WAIT, waitLive, WHITE,
 } from "./harness.mjs";
 import { closePages } from "./desk.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
@@ -153,7 +153,38 @@ check("after five more closings there is one ending, and it has the totals of th
   ignoreFaults(/503/); // the node was still building the atlas
 });
 
-check("a projector shows the ending by itself, and a pause is no ending", async () => {
+check("a projector shows the ending by itself, and the film only on demand", async () => {
+  const projector = suite.pages.projector = await open({ hasTouch: true, reducedMotion: "no-preference" }, "ann");
+  const films = [];
+  projector.on("request", (r) => r.url().endsWith("/film") && films.push(r.url()));
+  await projector.clock.install();
+  await projector.goto(`${process.env.PLACED_URL}/?view=stream`);
+  const waitImage = (alt) => projector.waitForSelector(`#ending-image[alt="${alt}"]`, WAIT);
+  await waitImage("The finished board");
+  await projector.clock.fastForward(60_000);
+  assert.deepEqual(await projector.locator("#ending .choices label").allTextContents(), ["Picture", "Film"]);
+  assert.deepEqual(films, []);
+  const byMouse = async () => {
+    await projector.mouse.move(300, 300);
+    await projector.click("#ending-film");
+  };
+  const byTouch = async () => {
+    await projector.touchscreen.tap(300, 300); // shows the controls
+    await projector.tap("#ending-film");
+  };
+  for (const start of [byMouse, byTouch, () => projector.press("#ending-picture", "ArrowRight")]) {
+    await start();
+    await waitImage("A time-lapse of the board");
+    await settings({ curtain: true });
+    await projector.waitForSelector("#ending-picture:checked", { state: "attached", ...WAIT });
+    await settings({ curtain: false });
+    await waitImage("The finished board");
+  }
+  await shot(projector, "projector-ending");
+  await closePages("projector");
+});
+
+check("on a projector, a pause is no ending", async () => {
   await page.goto(`${process.env.PLACED_URL}/?view=stream`);
   assert.equal(await middleOf("The finished board"), RED);
   await settings({ frozen: true, paused: true });

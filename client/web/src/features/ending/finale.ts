@@ -1,8 +1,9 @@
-// Shows the ending: the picture, the film or the player's card, beside the totals and the podium. A projector gets it without controls.
+// Shows the ending: the picture, the film or the player's card, beside the totals and the podium.
+// The film also shows what was painted over, so it starts only when somebody chooses it.
 
 import { h, numberText, openSheet, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
-import { confetti, prefersStill } from "../celebration/confetti.ts";
+import { confetti } from "../celebration/confetti.ts";
 import { choices } from "../share/choices.ts";
 import { pause } from "../share/media.ts";
 import { Preview, type Maker } from "../share/preview.ts";
@@ -11,8 +12,6 @@ import type { Outcome } from "./outcome.ts";
 import type { Pace } from "./pace.ts";
 import { showWinners, turnPage } from "./podium.ts";
 
-/** A projector shows the picture and the film in turns, each for as long as the film takes. */
-const TURN_MS = 10_000;
 /** A projector shows each page of a long list of winners for this long. */
 const PAGE_MS = 6000;
 /** The buttons appear where Place was, and a player may still be tapping there. They ignore presses for this long. */
@@ -42,15 +41,17 @@ export class Finale {
     this.#page = page;
     this.#stream = stream;
     this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#cardText = text));
+    if (stream) this.#makers.delete("card");
     this.#root = stream ? this.#openOnProjector() : this.#openDialog(dismissed);
     this.#root.append(confetti(page.session.settings!.palette));
     this.update(outcome, true);
-    if (stream && this.#makers.has("film")) void this.#takeTurns();
     if (stream) void this.#turnPages();
   }
 
   update(outcome: Outcome, imagesAreOld: boolean): void {
     const settings = this.#page.session.settings!;
+    // The host may have drawn the curtain because of the film, so it must not come back when the curtain opens.
+    if (this.#stream && settings.curtain) this.#root.querySelector<HTMLElement>("#ending-picture")!.click();
     const title = outcome.archived > 0 ? outcome.title : settings.title;
     const nameless = settings.rankingsOff || (this.#stream && settings.projectorNamesOff);
     const winners = nameless ? [] : outcome.winners;
@@ -81,15 +82,19 @@ export class Finale {
     this.#root.remove();
   }
 
+  /** Builds the image, and the choice of its kind. */
+  #images(): HTMLElement {
+    const kinds = [...this.#makers.keys()].map((kind) => [kind, t(`ending.${kind}`)] as const);
+    const choice = choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false));
+    return h("div", { class: "ending-images" }, this.#preview.element, choice);
+  }
+
   #openDialog(dismissed: () => void): HTMLElement {
     const preview = this.#preview;
-    const kinds = [...this.#makers.keys()].map((kind) => [kind, t(`ending.${kind}`)] as const);
     const buttons = h("div", { class: "grid" }, preview.send, preview.save, this.#rankings, this.#atlas);
     const dialog = openSheet("ending", t("ending.title"),
       this.#thanks,
-      h("div", { class: "ending-images" },
-        preview.element,
-        choices("ending", t("ending.show"), kinds, this.#kind, (kind) => void this.#show(kind, false))),
+      this.#images(),
       this.#results,
       buttons);
     ignoreLatePresses(dialog, buttons);
@@ -109,16 +114,10 @@ export class Finale {
     const section = h("section", { id: "ending", "aria-labelledby": "ending-title" },
       h("div", { class: "head" }, h("h2", { id: "ending-title" }, t("ending.title"))),
       this.#thanks,
-      h("div", { class: "ending-images" }, this.#preview.element),
+      this.#images(),
       this.#results);
     document.querySelector("main")!.after(section); // below the announcements and the address
     return section;
-  }
-
-  async #takeTurns(): Promise<void> {
-    for (await pause(TURN_MS); this.#root.isConnected; await pause(TURN_MS)) {
-      await this.#show(this.#kind === "picture" && !prefersStill() ? "film" : "picture", true);
-    }
   }
 
   async #turnPages(): Promise<void> {

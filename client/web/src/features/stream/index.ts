@@ -10,7 +10,7 @@ import texts from "./texts.json";
 addTexts(texts);
 
 const TICK_MS = 250;
-/** The mouse and the link that leaves this view disappear after this long. */
+/** The mouse, the link that leaves this view, and the ending's controls disappear after this long. */
 const IDLE_MS = 3000;
 
 export function startStream(page: PageParts): void {
