@@ -3,11 +3,14 @@
 import { element, t, url } from "../../app.js";
 import { deleteBoard } from "../../page/base/stored.ts";
 
+/** The gate asks again after one to two times this long, in case the host has opened the board. */
+const RECHECK_MS = 10_000;
+
 let checks = 0; // answers to earlier checks are ignored
 let checking = false;
 
 /** Shows the gate if the board refuses this visitor. It then holds the session, and its button opens the dialog. */
-export async function checkGate(session: { hold(): void }, account: { open(): void }): Promise<void> {
+export async function checkGate(session: { hold(): void; connect(): void }, account: { open(): void }): Promise<void> {
   if (checking) return; // the page calls this whenever it shows its state
   const check = ++checks;
   checking = true;
@@ -23,6 +26,20 @@ export async function checkGate(session: { hold(): void }, account: { open(): vo
   const button = element("gate-sign-in", HTMLButtonElement);
   button.onclick = () => account.open();
   button.focus();
+  if (await opensAgain(check)) {
+    hideGate();
+    session.connect();
+  }
+}
+
+/** Waits until the board lets this visitor in. Returns false if a sign-in or a later check comes first. */
+async function opensAgain(check: number): Promise<boolean> {
+  for (;;) {
+    await new Promise((resolve) => setTimeout(resolve, RECHECK_MS * (1 + Math.random())));
+    const config = document.hidden ? null : await fetch(url("config"), { cache: "no-cache" }).catch(() => null);
+    if (check !== checks) return false;
+    if (config?.ok) return true;
+  }
 }
 
 /** Somebody has signed in or out. The caller connects the session, which finds out whether they may see the board. */
