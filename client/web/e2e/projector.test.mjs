@@ -1,7 +1,9 @@
 // The projector's curtain, its camera during a report, and its names. Run by desk_test.go.
 
 import assert from "node:assert/strict";
-import { checkDesk, closePages, confirmStep, openWithRole, press, section, tab, touch, waitVisible } from "./desk.mjs";
+import {
+  checkDesk, closePages, confirmStep, entry, openWithRole, pollFor, press, section, tab, touch, waitVisible,
+} from "./desk.mjs";
 import {
   adminApi, api, assertAccessible, check, control, DESKTOP, ignoreFaults, open, paintWork, PHONE, placeAs, RED, sendAs,
   settings, shot, suite, until, waitPixel, WHITE,
@@ -57,7 +59,7 @@ check("an unlisted group stays off the projector, although it leads", async () =
   for (let x = 0; x < 6; x++) await placeAs("max", x, 0, 5);
   const { token } = await api("/api/login/max", { method: "POST" });
   await sendAs(token, "POST", "groups", { name: "Rude name" });
-  await waitVisible(pages.projector, /2\s*Night owls/, "#stream");
+  await pages.projector.locator("#stream-groups li", { hasText: /^2Night owls/ }).waitFor();
   assert.doesNotMatch(await pages.projector.textContent("#stream"), /Rude name/);
 });
 
@@ -76,6 +78,24 @@ check("one tap draws the curtain, and a reload shows no board", async () => {
   assert.equal(await projector.evaluate(() => window.flashed_), false);
   await assertAccessible(projector, "curtain");
   await shot(projector, "projector-curtain");
+});
+
+check("a phone keeps Curtain within reach while the desk shows a report's pictures", async () => {
+  const { host, projector } = pages;
+  await settings({ curtain: false });
+  await projector.waitForSelector("#board");
+  const { token } = await api("/api/login/ann", { method: "POST" });
+  await sendAs(token, "POST", "reports", { x: 2, y: 0, reason: "picture" });
+  await tab(host, "reports");
+  await pollFor(host, entry(host, "(2, 0)"));
+  await press(host, "Check…", entry(host, "(2, 0)"));
+  const pictures = host.locator("#desk canvas").first();
+  await pictures.waitFor();
+  await checkDesk(host, "curtain-in-report");
+  await press(host, "Curtain");
+  await assertCovered(projector);
+  assert.ok(await pictures.isVisible(), "the report stays open");
+  await host.locator(".desk-curtain").press("Escape"); // leaves the report
 });
 
 check("a projector that polls obeys both switches, also in the ending", async () => {
