@@ -154,7 +154,7 @@ check("after five more closings there is one ending, and it has the totals of th
 });
 
 check("a projector shows the ending by itself, and the film only on demand", async () => {
-  const projector = suite.pages.projector = await open({ hasTouch: true, reducedMotion: "no-preference" }, "ann");
+  const projector = suite.pages.projector = await open({ hasTouch: true, reducedMotion: "no-preference" }, "");
   const films = [];
   projector.on("request", (r) => r.url().endsWith("/film") && films.push(r.url()));
   await projector.clock.install();
