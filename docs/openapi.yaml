@@ -4169,7 +4169,7 @@ components:
       additionalProperties: false
       properties:
         user: {type: string, description: "Empty: not signed in, and the rest is missing or 0."}
-        identity: {type: string, description: "An opaque text that stays the same when the user is renamed, and differs between users. Missing on a node of 0.6.0 or older."}
+        identity: {type: string, description: "Opaque. It outlasts a rename, and differs between users. New after 0.6.0."}
         display_name: {$ref: "#/components/schemas/DisplayName"}
         anonymous: {type: boolean}
         role: {type: string, enum: [moderator, host]}

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, shot, SOON_MS, suite, text,
-  tokens, until, WAIT, waitLive, WHITE,
+  adminApi, api, check, dismissEnding, followLink, ignoreFaults, open, placeAs, planClosing, RED, settings, shot,
+  SOON_MS, suite, text, tokens, until, WAIT, waitLive, WHITE,
 } from "./harness.mjs";
 import { closePages } from "./desk.mjs";
 import { checkPanel, fromMenu, pixelArt } from "./panels.mjs";
@@ -205,7 +205,8 @@ check("after a dismissed ending, the next event brings the player's template bac
 check("the podium names all tied winners, and a projector turns the pages of a long list", async () => {
   const names = Array.from({ length: 100 }, (_, i) => `Winner number ${i}`);
   const players = names.map((user) => ({ user, rank: 1, tiles: 2 }));
-  const groups = [1, 2, 3, 3, 3].map((rank, i) => ({ id: `g${i}`, name: `Group ${i}`, listed: true, rank, tiles: 9 - rank }));
+  const groups = [1, 2, 3, 3, 3]
+    .map((rank, i) => ({ id: `g${i}`, name: `Group ${i}`, listed: true, rank, tiles: 9 - rank }));
   const event = { players: 130, placements: 260, standing: { players, groups, more_tied_players: 30 } };
   await page.route("**/api/v1/rankings", (route) => route.fulfill({ json: { loading: false, at_ms: 1, event } }));
   await until(async () => (await adminApi("jobs", "GET"))[0].done);

@@ -44,7 +44,8 @@ test("the rankings alone give the totals and the podium", async () => {
 
 test("the podium has everybody who shares a winning rank, and counts those beyond the list", async () => {
   const podium = async (ranks: number[], moreTied = 0) => {
-    const entries = ranks.map((rank, i) => ({ user: `u${i}`, id: `g${i}`, name: "", listed: true, rank, tiles: 200 - rank }));
+    const entries = ranks
+      .map((rank, i) => ({ user: `u${i}`, id: `g${i}`, name: "", listed: true, rank, tiles: 200 - rank }));
     const standing = { players: entries, groups: entries, more_tied_players: moreTied, more_tied_groups: moreTied };
     const counted = async () => ({ ...rankings(30), event: { ...period(30), standing } });
     const outcome = (await findOutcome({ rankings: counted, span: down, atlas: down }, false))!;

@@ -13,7 +13,7 @@ class ResizeObserver {
   observe(): void {}
 }
 
-/** A player who has picked a colour, on a blank board with six saved turns. All tiles lie in row 0, and have to wait. */
+/** A player with a colour, on a blank board with six saved turns. All tiles lie in row 0, and have to wait. */
 class Player {
   readonly placing: Placing;
   readonly sender: Sender;
@@ -30,7 +30,10 @@ class Player {
       queue: this.#queue,
       queueFull: false,
       join: async () => {},
-      place: async (x: number, y: number, colour: number) => ({ ok: true, armed: this.#queue.push({ x, y, colour }) > 0 }),
+      place: async (x: number, y: number, colour: number) => {
+        this.#queue.push({ x, y, colour });
+        return { ok: true, armed: true };
+      },
       disarm: () => this.#queue.pop(),
       disarmAt: (x: number) => this.dropQueued(x),
     });

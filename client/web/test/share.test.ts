@@ -11,7 +11,8 @@ import { invitationOf, projectorLink } from "../src/features/stream/invitation.t
 test("a caption has the board's address, unless only this machine can open it", () => {
   assert.deepEqual(captionLines("Class", "http://192.168.1.5:8080/?view=stream"), ["Class", "192.168.1.5:8080"]);
   assert.deepEqual(captionLines("", "https://localhost.example/art/", "(3, 4)"), ["localhost.example/art · (3, 4)"]);
-  for (const host of ["127.0.0.1", "127.1.2.3", "localhost", "localhost.", "board.localhost", "[::1]", "0.0.0.0", "[::]"]) {
+  const hosts = ["127.0.0.1", "127.1.2.3", "localhost", "localhost.", "board.localhost", "[::1]", "0.0.0.0", "[::]"];
+  for (const host of hosts) {
     const href = `http://${host}:8080/`;
     assert.deepEqual(captionLines("Class", href), ["Class"], host);
     assert.deepEqual(captionLines("", href, "(3, 4)"), ["(3, 4)"], host);

@@ -458,7 +458,7 @@ export type HistoryItem = {
 export type Me = {
     /** @description Empty: not signed in, and the rest is missing or 0. */
     readonly user: string;
-    /** @description An opaque text that stays the same when the user is renamed, and differs between users. Missing on a node of 0.6.0 or older. */
+    /** @description Opaque. It outlasts a rename, and differs between users. New after 0.6.0. */
     readonly identity?: string;
     readonly display_name?: DisplayName;
     readonly anonymous: boolean;

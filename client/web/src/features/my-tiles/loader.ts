@@ -36,7 +36,8 @@ export class Loader {
   /** Loads the next page, and returns all tiles so far that lie on the board. */
   async load(): Promise<OwnTile[]> {
     const session = this.#session;
-    const justPlaced = this.#placements.length === 0 ? (session.justPlaced ?? []) : []; // a page of 0.6.0 lacks the list
+    const isFirstPage = this.#placements.length === 0;
+    const justPlaced = isFirstPage ? (session.justPlaced ?? []) : []; // a page of 0.6.0 lacks the list
     const page = await fetchUserHistory(session.user, this.#next, PAGE_SIZE);
     this.#next = page.next;
     this.#placements.push(...justPlaced, ...page.items.filter((p) => !p.hidden)); // tally drops the duplicates
