@@ -1,4 +1,4 @@
-# Three nodes that share one board on Cassandra, HAProxy in front, Prometheus and Grafana. In this folder:
+# Three nodes that share one board on Cassandra, with HAProxy in front, and Prometheus. In this folder:
 #   ./secrets > .env && docker compose up --build
 # The board is at http://localhost:8080. docs/install.md lists the other addresses.
 # The board and its backup are on one machine, so this is only for trying things out. For several machines, see
@@ -115,18 +115,6 @@ services:
     secrets: [metrics-token]
     ports: ["127.0.0.1:9090:9090"]
     networks: [front]
-
-  grafana:
-    image: grafana/grafana:12.1.0 # untested: no Grafana has run with these files
-    restart: unless-stopped
-    environment:
-      GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?run ./secrets > .env first}
-    volumes:
-      - ./grafana/provisioning:/etc/grafana/provisioning:ro
-      - ./grafana/placed.json:/var/lib/grafana/dashboards/placed.json:ro
-    ports: ["127.0.0.1:3000:3000"]
-    networks: [front]
-    depends_on: [prometheus]
 
 secrets:
   metrics-token:

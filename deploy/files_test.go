@@ -160,12 +160,8 @@ func TestCompose(t *testing.T) {
 			}
 		}
 	}
-	if nodes != 3 || len(file.Services) != 7 {
-		t.Errorf("got %d nodes among %d services, want 3 among 7", nodes, len(file.Services))
-	}
-	for _, path := range []string{"grafana/provisioning/datasources/prometheus.yaml", "grafana/provisioning/dashboards/placed.yaml"} {
-		var parsed map[string]any
-		parseYAML(t, path, &parsed)
+	if nodes != 3 || len(file.Services) != 6 {
+		t.Errorf("got %d nodes among %d services, want 3 among 6", nodes, len(file.Services))
 	}
 }
 
