@@ -3965,7 +3965,7 @@ components:
       properties:
         listed: {type: string, description: The name in the list.}
         name: {type: string, description: The name for the invite. It has a number if somebody else has the listed name.}
-        invited: {type: boolean, description: The name has a valid invite already.}
+        invited: {type: boolean, description: "The guest has had an invite under this name. A rename, a role, a revocation, an expiry or an erasure does not change that."}
     BlockedNames:
       type: object
       required: [names, more]

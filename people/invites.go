@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -125,6 +126,22 @@ func (iv *Invites) reservationFor(invited event.Owner, nowMs int64) reservation 
 		return iv.registry.CanReassign(p, invited.Name, nowMs), nil
 	}
 	return reservation{name: invited.Name, mayShare: mayShare}
+}
+
+// GuestCalled returns the invited guest who has or had this name, in any case. The result is "" if there is none.
+// A guest stays one for good: also after a rename, a new role, a revocation, an expiry or an erasure.
+func (iv *Invites) GuestCalled(ctx context.Context, name board.Name) (board.UserID, error) {
+	p, err := iv.directory.find(ctx, name) // the name may be in a row
+	if err != nil {
+		return "", err
+	}
+	iv.journal.RLock()
+	defer iv.journal.RUnlock()
+	user := cmp.Or(iv.registry.Names.UserOfAnyCase(name), p.User)
+	if !iv.registry.WasInvited(user) {
+		return "", nil
+	}
+	return user, nil
 }
 
 // List returns the entries that hosts and operators have made, oldest first.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin/roster"
@@ -112,6 +113,50 @@ func TestEachListedGuestGetsANameOfTheirOwn(t *testing.T) {
 	long := strings.Repeat("x", 48)
 	for text, want := range map[string]string{long + "," + long: "shorten", strings.Repeat("a,", 250) + "a": "251"} {
 		wantContain(t, wantProblem(t, want, parse(text), 400, problem.BadRequest).Detail, want)
+	}
+}
+
+// A second card would let a banned pupil paint again, and would split another pupil's tiles between two names.
+func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
+	h := startRealNamed(t, "")
+	h.useLink(h.invite(`{"names":["Ann","Ben","Cleo","Dev","Eli","Fay","Gus","Thomas"]}`))
+	soonMs := time.Now().Add(200 * time.Millisecond).UnixMilli()
+	h.invite(fmt.Sprintf(`{"names":["Ida"],"expires_ms":%d}`, soonMs))
+	for _, change := range []struct{ path, body string }{
+		{"bans", `{"user":"Ann"}`},
+		{"invites/revoke", `{"invites":["Ben"]}`},
+		{"moderators", `{"name":"Cleo","role":"moderator","existing":true}`},
+		{"moderators", `{"name":"Dev","role":"host","new_link":true}`},
+		{"people/link", `{"user":"Eli"}`},
+		{"people/erase", `{"user":"Fay"}`},
+		{"people/rename", `{"user":"Gus","name":"Gustav"}`},
+		{"people/rename", `{"user":"Thomas","name":"Tom"}`},
+	} {
+		if r := h.admin("POST", "/admin/v1/"+change.path, change.body); r.StatusCode >= 300 {
+			t.Fatalf("%s %s: %d %s", change.path, change.body, r.StatusCode, r.body)
+		}
+	}
+	time.Sleep(time.Until(time.UnixMilli(soonMs + 1)))
+
+	for list, want := range map[string]string{
+		"Ann,Ben,Cleo,Dev,Eli,Fay,Gus,Ida,Thomas,Zoe": "[Zoe]",
+		"ben,CLEO,gus,Gustav 2":                       "[Gustav 2]",
+		"Gustav,Tom":                                  "[]",
+		"Thomas,Tom":                                  "[Tom 2]",
+		"Tom,Thomas":                                  "[Tom 2]",
+		"Ben,Ben":                                     "[Ben 2]",
+	} {
+		var guests []roster.ListedGuest
+		decodeOK(t, h.admin("POST", "/admin/v1/invites/parse", fmt.Sprintf(`{"text":%q}`, list)), &guests)
+		var got []board.Name
+		for _, guest := range guests {
+			if !guest.Invited {
+				got = append(got, guest.Name)
+			}
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("%s: the new guests are %v, want %s", list, got, want)
+		}
 	}
 }
 

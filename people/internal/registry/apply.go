@@ -52,6 +52,7 @@ func (reg *Registry) Apply(e *event.Event) Effects {
 	case event.LinkUsed:
 		entry := reg.entryFor(event.Ref{ID: body.ID}, e.AtMs)
 		reg.assignIfFree(entry, body.Owner, noAccount, e.AtMs)
+		reg.noteIfGuest(entry)
 		entry.UsedMs = e.AtMs
 	case event.Claimed:
 		reg.applyClaimed(e, body)
@@ -98,6 +99,7 @@ func (reg *Registry) applyCreated(e *event.Event, created event.Created) Effects
 			reg.takenOver[entry.User] = true
 			effects.SignedOut = append(effects.SignedOut, entry.User)
 		}
+		reg.noteIfGuest(entry)
 		if created.External && created.Role != board.RoleNone {
 			effects.Changed = append(effects.Changed, entry.User)
 		}
@@ -159,7 +161,9 @@ func (reg *Registry) applyLinkReplaced(e *event.Event, link event.LinkReplaced) 
 			entry.UsedMs = e.AtMs
 		}
 	}
-	if replaced := reg.makeNewest(entry, event.Owner{User: link.User}, e.AtMs); !replaced {
+	replaced := reg.makeNewest(entry, event.Owner{User: link.User}, e.AtMs)
+	reg.noteIfGuest(entry)
+	if !replaced {
 		return Effects{}
 	}
 	return Effects{SignedOut: []board.UserID{link.User}}
@@ -185,6 +189,13 @@ func (reg *Registry) add(entry *board.NameEntry) *board.NameEntry {
 	reg.list = append(reg.list, entry)
 	reg.byID[entry.ID] = entry
 	return entry
+}
+
+// noteIfGuest remembers the user of an invite as a guest, unless the invite is for the staff.
+func (reg *Registry) noteIfGuest(entry *board.NameEntry) {
+	if entry.User != "" && IsInvite(entry) && !entry.HadRole {
+		reg.guests[entry.User] = true
+	}
 }
 
 // setRole gives an entry a role, and remembers that it has had one.

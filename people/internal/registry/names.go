@@ -53,6 +53,16 @@ func (n *Names) UsersLike(name board.Name) []board.UserID {
 	return users
 }
 
+// UserOfAnyCase is like UserOf, but ignores the differences that names.Same ignores.
+func (n *Names) UserOfAnyCase(name board.Name) board.UserID {
+	for _, other := range n.alike.Like(name) {
+		if names.Same(name, other) {
+			return n.users[other]
+		}
+	}
+	return ""
+}
+
 // AnswersTo reports whether an identity provider or a proxy that sends this name means this user.
 // The name is one that the user has or had.
 func (n *Names) AnswersTo(user board.UserID, name board.Name) bool {

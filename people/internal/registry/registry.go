@@ -34,6 +34,7 @@ type Registry struct {
 	passwordHashes map[string]string // by entry ID
 
 	beganAsRow   map[string]bool       // the IDs of entries that a claim has made, and whose times are in its row
+	guests       map[board.UserID]bool // users who have ever had an invite that was made without a role
 	linkReplaced map[board.UserID]bool // users who have got a new link
 	takenOver    map[board.UserID]bool // users whose new link went to another person
 	lockedOut    map[board.UserID]bool // users who were revoked in an external mode, and have no new entry yet
@@ -49,6 +50,7 @@ func New(signIn string) *Registry {
 		byAccount:      map[string]board.UserID{},
 		passwordHashes: map[string]string{},
 		beganAsRow:     map[string]bool{},
+		guests:         map[board.UserID]bool{},
 		linkReplaced:   map[board.UserID]bool{},
 		takenOver:      map[board.UserID]bool{},
 		lockedOut:      map[board.UserID]bool{},
@@ -87,6 +89,9 @@ func (reg *Registry) NeedsRow(user board.UserID) bool {
 	allInJournal := entry != nil && !reg.beganAsRow[entry.ID] && reg.Names.Current(user) != ""
 	return reg.hasRows && !allInJournal
 }
+
+// WasInvited reports whether a user has ever had an invite that was made without a role.
+func (reg *Registry) WasInvited(user board.UserID) bool { return reg.guests[user] }
 
 // LinkReplaced reports whether a user has ever got a new link.
 func (reg *Registry) LinkReplaced(user board.UserID) bool { return reg.linkReplaced[user] }

@@ -4,54 +4,87 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/people"
 )
 
 // ListedGuest is one guest of a pasted list.
 type ListedGuest struct {
-	Listed  board.Name `json:"listed"`  // the name in the list
-	Name    board.Name `json:"name"`    // Listed, with a number if somebody else has that name
-	Invited bool       `json:"invited"` // Name has a valid invite already
+	Listed board.Name `json:"listed"` // the name in the list
+	Name   board.Name `json:"name"`   // Listed, with a number if somebody else has that name
+	// Invited means that the guest has had an invite under Name, whatever has happened to them since.
+	Invited bool `json:"invited"`
 }
 
 // nameGuests gives each guest of a list a name of their own. The result has the order of the list.
+// If the list is pasted again, all of its guests count as invited.
 func (h *GuestList) nameGuests(ctx context.Context, listed []board.Name) ([]ListedGuest, error) {
-	var guests []ListedGuest
-	earlier := names.NewIndex()
-	for _, name := range listed {
-		guest, err := h.nameGuest(ctx, name, earlier)
+	namer := guestNamer{registry: h.Registry, given: names.NewIndex(), matched: map[board.UserID]bool{}}
+	order, err := namer.laterNamesLast(ctx, listed)
+	if err != nil {
+		return nil, err
+	}
+	guests := make([]ListedGuest, len(listed))
+	for _, i := range order {
+		guests[i], err = namer.name(ctx, listed[i])
 		if err != nil {
 			return nil, err
 		}
-		earlier.Add(guest.Name)
-		guests = append(guests, guest)
+		namer.given.Add(guests[i].Name)
 	}
 	return guests, nil
 }
 
-// nameGuest gives a guest the first of "Ann", "Ann 2", "Ann 3" and so on that is free or has an invite.
-// It skips the names of the list's earlier guests. So a list gives the same names when it is pasted again.
-func (h *GuestList) nameGuest(ctx context.Context, listed board.Name, earlier *names.Index) (ListedGuest, error) {
+// guestNamer names the guests of one list.
+type guestNamer struct {
+	registry *people.Service
+	given    *names.Index          // the names that the list's guests have got so far
+	matched  map[board.UserID]bool // the invited guests who have been found in the list so far
+}
+
+// laterNamesLast returns the list's indexes, with those last whose name an invited guest got by a rename.
+// Suppose that the host has renamed Thomas to Tom. If the list has both names, then its Tom is the new guest.
+func (n *guestNamer) laterNamesLast(ctx context.Context, listed []board.Name) ([]int, error) {
+	var first, last []int
+	for i, name := range listed {
+		user, err := n.registry.Invites.GuestCalled(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		isNameOfInvite := names.Same(board.Name(user), board.Name(name.Short())) // that name became the user's ID
+		if user == "" || isNameOfInvite {
+			first = append(first, i)
+		} else {
+			last = append(last, i)
+		}
+	}
+	return append(first, last...), nil
+}
+
+// name gives a guest the first of "Ann", "Ann 2", "Ann 3" and so on that is free or belongs to an invited guest.
+// It skips the names and the invited guests that other lines of the list have got.
+func (n *guestNamer) name(ctx context.Context, listed board.Name) (ListedGuest, error) {
 	for number := 1; number <= invitesPerRequestMax; number++ {
 		name, err := numbered(listed, number)
 		if err != nil {
 			break
 		}
-		if len(earlier.Like(name)) > 0 {
+		if len(n.given.Like(name)) > 0 {
 			continue
 		}
-		guest := ListedGuest{Listed: listed, Name: name}
-		err = h.Registry.Names.CheckFree(ctx, name)
+		err = n.registry.Names.CheckFree(ctx, name)
 		if !errors.Is(err, board.ErrNameTaken) {
-			return guest, err
+			return ListedGuest{Listed: listed, Name: name}, err
 		}
-		guest.Invited, err = h.isInvited(ctx, name)
-		if guest.Invited || err != nil {
-			return guest, err
+		user, err := n.registry.Invites.GuestCalled(ctx, name)
+		if err != nil {
+			return ListedGuest{}, err
+		}
+		if user != "" && !n.matched[user] {
+			n.matched[user] = true
+			return ListedGuest{Listed: listed, Name: name, Invited: true}, nil
 		}
 	}
 	return ListedGuest{}, unusableList(fmt.Errorf("%q is taken, also with a number: shorten or change it", listed))
@@ -62,14 +95,4 @@ func numbered(name board.Name, number int) (board.Name, error) {
 		return name, nil
 	}
 	return names.Choose(fmt.Sprintf("%s %d", name, number))
-}
-
-// isInvited reports whether a name belongs to a guest with a valid invite. The staff's links do not count.
-func (h *GuestList) isInvited(ctx context.Context, name board.Name) (bool, error) {
-	alike, err := h.Registry.Directory.Like(ctx, name)
-	return slices.ContainsFunc(alike, func(entry board.NameEntry) bool {
-		isInvite := entry.SignIn == "" && entry.Role == board.RoleNone // only a claimed name has a sign-in mode
-		isValid := entry.RevokedMs == 0 && !entry.Expired(time.Now().UnixMilli())
-		return isInvite && isValid && names.Same(entry.FullName(), name)
-	}), err
 }
