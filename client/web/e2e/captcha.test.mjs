@@ -19,6 +19,7 @@ check("a host turns the captcha on", async () => {
   await signedInAs(early, "anon-");
   const host = await openWithRole(PHONE, "Hanna", "host");
   await tab(host, "people");
+  await section(host, "Who may join");
   await section(host, "Newcomers");
   await host.getByLabel("Check newcomers").check();
   await press(host, "Save");

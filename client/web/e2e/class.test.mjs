@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { signedInAs, submit, waitDialogText } from "./account.mjs";
-import { checkDesk, confirmStep, entry, openWithRole, pollFor, press, section, tab, waitVisible } from "./desk.mjs";
+import { checkDesk, confirmStep, entry, openWithRole, pollFor, press, section, tab, waitState, waitVisible } from "./desk.mjs";
 import {
   adminApi, check, DESKTOP, followLink, ignoreFaults, open, PHONE, settings, shot, waitReady,
 } from "./harness.mjs";
@@ -25,11 +25,12 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   await shot(teacher, "class-question");
   await teacher.getByRole("button", { name: "People with the room code" }).press("Enter");
   await chosen("People with the room code");
+  assert.equal(await teacher.locator(":focus").innerText(), "People with the room code");
   await waitVisible(teacher, (await adminApi("room", "GET")).code);
   await shot(teacher, "class-code");
 
   await press(teacher, "A list of names");
-  await waitVisible(teacher, "Only people with a card");
+  await waitVisible(teacher, "only invited guests and earlier visitors can paint");
   assert.doesNotMatch(await teacher.innerText("#setup"), /until the browser closes/);
   await teacher.getByLabel("Your guests' names").fill(CLASS);
   await checkDesk(teacher, "class-list");
@@ -141,4 +142,17 @@ check("a ban outlasts a sign-out on an open board, and the next pupil's card wor
   await signedInAs(computer, "Ann Lee");
   await waitReady(computer);
   ignoreFaults(/status of (403|422)/);
+});
+
+check("each row of People shows its state", async () => {
+  await settings({ projector_names_off: true });
+  await tab(teacher, "overview");
+  await tab(teacher, "people");
+  await section(teacher, "Who may join");
+  await pollFor(teacher, teacher.getByText("Shows no names"));
+  const states = { "Who may join": "Anybody", Bans: "1", "Players' groups": "None", Moderators: "Tess" };
+  for (const [title, state] of Object.entries(states)) await waitState(teacher, title, state);
+  const rows = await teacher.locator('#desk details[name="desk"] > summary span').allInnerTexts();
+  assert.equal(rows.length, 7);
+  await checkDesk(teacher, "people-rows");
 });

@@ -5,13 +5,15 @@ import { readFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { SMALL_PHONE, THAI } from "./account.mjs";
 import {
-  checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, lookAt, openWithRole, press, section, tab, waitVisible, withLink,
+  checkDesk, checkLayout, closePages, coloursOf, confirmStep, entry, fetchSettings, lookAt, openWithRole, press, section, tab,
+  waitState, waitVisible, withLink,
 } from "./desk.mjs";
 import { adminApi, api, check, control, DESKTOP, dismissEnding, ignoreFaults, open, PHONE, placeAs, settings, shot, suite, until } from "./harness.mjs";
 import { assertFits, inEveryLanguage } from "./panels.mjs";
 
 const SPOT = { x: 900, y: 900, width: 1, height: 1 };
 const PHONE_ON_EDGE = { ...PHONE, url: process.env.PLACED_EDGE_URL };
+const visibleLink = (page) => page.getByLabel("Link", { exact: true }).filter({ visible: true }).inputValue();
 const texts = JSON.parse(readFileSync("../src/features/desk/texts.json", "utf8"));
 let host, ada;
 
@@ -151,14 +153,15 @@ check("announcement, cooldown, size, downloads and health", async () => {
 check("the host decides who gets in, and hands out a moderator's link", async () => {
   await placeAs("Snarl", 5, 5, 5);
   await tab(host, "people");
-  await section(host, "Room code");
+  await section(host, "Who may join");
+  await press(host, "People with the room code");
   await press(host, "New code…");
+  const { code: firstCode } = await adminApi("room", "GET");
   await confirmStep(host);
   const { code } = await adminApi("room", "GET");
-  await waitVisible(host, code);
-  await checkDesk(host, "room");
-  await section(host, "Link for guests");
-  assert.ok((await host.getByLabel("Link", { exact: true }).inputValue()).endsWith(`#room=${code.replace("-", "")}`));
+  assert.notEqual(code, firstCode);
+  await waitState(host, "Who may join", `Room code ${code}`);
+  assert.ok((await visibleLink(host)).endsWith(`#room=${code.replace("-", "")}`));
   await waitVisible(host, `--listen :${new URL(host.url()).port}`);
   await checkDesk(host, "link");
   assert.equal(await host.locator(".desk-qr").count(), 0, "no phone could open that code");
@@ -167,6 +170,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await host.getByLabel("Show the room code").check();
   await host.waitForSelector(`#desk-projector[href$="?view=stream#code=${code}"]`);
   await checkDesk(host, "projector");
+  await section(host, "Who may join");
   await section(host, "Newcomers");
   await host.getByLabel("Wait before").selectOption({ label: "2 min" });
   assert.equal((await save()).newcomer_wait_ms, 120_000);
@@ -174,7 +178,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   assert.ok(!(await save()).keep_names);
   await checkDesk(host, "names");
 
-  await section(host, "Invitations");
+  await section(host, "Personal cards");
   await host.getByLabel("New invitations").fill("4");
   await press(host, "Create");
   await press(host, "Revoke…");
@@ -187,7 +191,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await host.locator("#desk").getByLabel("Name", { exact: true }).fill("Ada");
   await checkDesk(host, "moderators");
   await press(host, "Add");
-  ada = await withLink(PHONE_ON_EDGE, "Ada", await host.getByLabel("Link", { exact: true }).inputValue());
+  ada = await withLink(PHONE_ON_EDGE, "Ada", await visibleLink(host));
   await press(host, "Done");
 });
 
@@ -262,20 +266,21 @@ check("the host chooses the network of all links, and the choice outlasts a relo
   const page = await openWithRole(PHONE, "Radia", "host");
   const summary = await page.evaluate(async () => (await fetch("api/v1/desk/")).json());
   await page.route("**/desk/", (route) => route.fulfill({ json: { ...summary, url: addresses[0].url, addresses } }));
-  const linkHost = async () => new URL(await page.getByLabel("Link", { exact: true }).inputValue()).host;
-  const reloadAndOpen = async (title) => {
+  const linkHost = async () => new URL(await visibleLink(page)).host;
+  const reloadAndOpen = async () => {
     await page.reload();
     await page.tap("#desk-open");
     await tab(page, "people");
-    await section(page, title);
+    await section(page, "Who may join");
   };
-  await reloadAndOpen("Link for guests");
+  await reloadAndOpen();
   assert.equal(await linkHost(), "192.168.1.2:8080");
   await page.getByLabel("Network").selectOption({ label: "10.42.0.1 (wlan1)" });
   assert.equal(await linkHost(), "10.42.0.1:8080");
   await page.waitForSelector(".desk-qr");
   await checkDesk(page, "network");
-  await reloadAndOpen("Invitations");
+  await reloadAndOpen();
+  await section(page, "Personal cards");
   await press(page, "Create");
   await waitVisible(page, "Done");
   assert.equal(await linkHost(), "10.42.0.1:8080");
@@ -318,7 +323,8 @@ check("the host searches the players, replaces a link, revokes it, renames and e
   const search = (text) => host.getByLabel("Find a player").fill(text);
   const listed = (n) => host.waitForFunction((want) => document.querySelectorAll("#desk details[open] li").length === want, n);
   await tab(host, "people");
-  await Promise.all([host.waitForRequest(/desk\/invites\?claims=false$/), section(host, "Invitations")]);
+  await section(host, "Who may join");
+  await Promise.all([host.waitForRequest(/desk\/invites\?claims=false$/), section(host, "Personal cards")]);
   await section(host, "Players");
   await listed(50);
   await press(host, "More");
@@ -341,7 +347,7 @@ check("the host searches the players, replaces a link, revokes it, renames and e
   await manage(THAI, "New link…");
   await waitVisible(host, `The old link of ${THAI}`);
   await press(host, "New link");
-  assert.notEqual(new URL(await host.getByLabel("Link", { exact: true }).inputValue()).hash, new URL(thai.link).hash);
+  assert.notEqual(new URL(await visibleLink(host)).hash, new URL(thai.link).hash);
   await press(host, "Done");
   await manage(THAI, "Revoke…");
   await confirmStep(host);

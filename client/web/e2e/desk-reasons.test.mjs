@@ -30,11 +30,13 @@ check("the list does not call a quick player a program, and leaves out those wit
   const phone = { ...PHONE, viewport: { width: 390, height: 664 }, url: process.env.PLACED_EDGE_URL };
   page = await openWithRole(phone, "Mia", "moderator");
   await tab(page, "people");
-  await section(page, "Look for bots");
+  await section(page, "Players");
+  await press(page, "Look for bots…");
   await waitVisible(page, "Nobody has kept up");
   assert.deepEqual(await page.locator("#desk li strong:visible").allInnerTexts(), ["Robo"]);
   assert.equal(await page.locator(".desk-warning:visible").count(), 0);
   await checkDesk(page, "bots");
+  await press(page, "Back");
 });
 
 check("a report of a bot shows that player's timing, and a ban hits nobody else", async () => {

@@ -27,6 +27,11 @@ export async function touch(page, locator) {
 export const isPhone = (page) => page.viewportSize().width < 640;
 export const tab = (page, name) => touch(page, page.locator(`#desk-${name}`));
 export const section = (page, title) => touch(page, page.locator("#desk summary", { has: page.getByText(title, { exact: true }) }));
+/** Waits until the heading of a section shows exactly this state. */
+export async function waitState(page, title, state) {
+  const heading = page.locator("#desk summary", { has: page.getByText(title, { exact: true }) });
+  await heading.locator("span").getByText(state, { exact: true }).waitFor();
+}
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
 export const picture = (page, hasText) => page.locator(".desk-party", { hasText }).first();
 export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();

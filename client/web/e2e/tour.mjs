@@ -234,6 +234,9 @@ chapter("the host's desk", async () => {
     await tab(host, name);
     await stop(host, `desk-${name}`, "#desk");
   }
+  await tab(host, "people");
+  await touch(host, host.locator("#desk summary").first());
+  await stop(host, "desk-joining", "#desk");
   await tab(host, "reports");
   await touch(host, host.locator(".desk-report .desk-button").last());
   await stop(host, "desk-report-more", ".desk-foot");

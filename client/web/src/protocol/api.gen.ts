@@ -280,7 +280,7 @@ export type ListedGuest = {
     readonly listed: string;
     /** @description The name for the invite. It has a number if somebody else has the listed name. */
     readonly name: string;
-    /** @description The name has a valid invite already. */
+    /** @description The guest has had an invite under this name. A rename, a role, a revocation, an expiry or an erasure does not change that. */
     readonly invited: boolean;
 };
 export type BlockedNames = {

@@ -7,8 +7,8 @@ import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { messageOf } from "./server.ts";
 import {
-  byText, check, duration, field, hint, item, keyed, nameList, names, NAMES_MAX, question, quoted, section, select,
-  stack, timeText, warning, type Child, type Part,
+  byText, check, countText, duration, field, hint, item, keyed, nameList, names, NAMES_MAX, question, quoted, section,
+  select, stack, timeText, warning, type Child, type Part,
 } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
@@ -162,5 +162,6 @@ export function bansSection(desk: Desk): Part {
       none: offset ? t("desk.noMoreMatches") : q ? t("desk.noMatch") : t("desk.noBans"),
     }));
   });
-  return section(t("desk.bans"), () => "", () => search.run(), () => desk.revision);
+  const state = () => countText(desk.latest<Ban[]>(`bans?active=1&limit=${PAGE_ROWS}`), PAGE_ROWS);
+  return section(t("desk.bans"), state, () => search.run(), () => desk.revision);
 }

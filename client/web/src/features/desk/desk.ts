@@ -3,6 +3,7 @@
 import { h, t } from "../../app.js";
 import type { DeskPage } from "../../page/features.ts";
 import type { Rect, SettingsRecord } from "../../protocol/api.gen.ts";
+import { Answers } from "./answers.ts";
 import type { Change } from "./schedule.ts";
 import type { Marks, Overlay } from "./overlay.ts";
 import type { Period } from "./scope.ts";
@@ -50,6 +51,7 @@ export class Desk {
   /** Called with the ID of a removal that has just finished, or was undone. */
   onRemoved = (_removal: string) => {};
   onRemovalUndone = (_removal: string) => {};
+  readonly #answers: Answers;
   #step: Step | null = null;
   #opener: HTMLElement | null = null; // gets the focus back when the step closes
   #buttons: Record<"cancel" | "submit", HTMLButtonElement> | undefined; // of the step
@@ -59,6 +61,7 @@ export class Desk {
     this.page = page;
     this.server = server;
     this.overlay = overlay;
+    this.#answers = new Answers(server, () => this.onChange());
   }
 
   get settings(): SettingsRecord {
@@ -157,6 +160,11 @@ export class Desk {
     );
     void fill();
     return holder;
+  }
+
+  /** Returns the latest answer of a route of the desk, or undefined while the first one loads. Each new answer updates the panel. */
+  latest<T>(path: string): T | undefined {
+    return this.#answers.latest<T>(path, this.revision);
   }
 
   /** Returns the button of the step's action. */

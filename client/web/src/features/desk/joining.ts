@@ -3,47 +3,60 @@
 import { h, t } from "../../app.js";
 import { accessSentence, losesNames } from "./access.ts";
 import type { Desk } from "./desk.ts";
-import { hint, question, warning, type Child } from "./widgets.ts";
+import { question, warning, type Child } from "./widgets.ts";
 
 const CHOICES = ["anybody", "code", "list"] as const;
 type Choice = (typeof CHOICES)[number];
+
+/** The answer of the route "room". */
+export interface Room {
+  /** It is "" if new players need no code. */
+  readonly code: string;
+  readonly link: string;
+}
 
 /** Whether new players need an invite, by the operator's flag or by the host's choice. */
 export function needsInvites({ settings }: Desk): boolean {
   return settings.sign_in === "invite" || (hostDecides(settings.sign_in) && settings.invites_only === true);
 }
 
-const hostDecides = (mode = "open") => mode === "open" || mode === "accounts";
+export const hostDecides = (mode = "open") => mode === "open" || mode === "accounts";
 
-/** Shows the choices, or says that the operator has chosen. code is the room code, or "". */
-export function joiningChoice(desk: Desk, code: string): Child[] {
-  const mode = desk.settings.sign_in;
-  const sentence = accessSentence(desk.server.summary.access);
-  const flag = h("code", {}, `--auth ${mode}`);
-  if (!hostDecides(mode)) {
-    const reason = t(mode === "invite" ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
-    return [sentence, warning(reason, " ", flag)];
-  }
-  const current = needsInvites(desk) ? "list" : code ? "code" : "anybody";
+export function currentChoice(desk: Desk, { code }: Room): Choice {
+  if (needsInvites(desk)) return "list";
+  return code ? "code" : "anybody";
+}
+
+/** Shows the choices, or says that the operator has chosen. */
+export function joiningChoice(desk: Desk, current: Choice): Child[] {
+  return hostDecides(desk.settings.sign_in) ? hostsChoice(desk, current) : operatorsChoice(desk);
+}
+
+const authFlag = (desk: Desk) => h("code", {}, `--auth ${desk.settings.sign_in}`);
+
+function operatorsChoice(desk: Desk): Child[] {
+  const reason = t(needsInvites(desk) ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
+  return [accessSentence(desk.server.summary.access), warning(reason, " ", authFlag(desk))];
+}
+
+function hostsChoice(desk: Desk, current: Choice): Child[] {
   const buttons = CHOICES.map((choice) => {
-    const button = desk.button(t(`desk.joining.${choice}`), () => choice === current || choose(desk, choice, code));
+    const button = desk.button(t(`desk.joining.${choice}`), () => choice === current || choose(desk, choice));
     button.setAttribute("aria-pressed", String(choice === current));
     return button;
   });
-  const choices = h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons);
+  const needsAccounts = desk.settings.sign_in === "accounts" && current !== "list";
   return [
-    choices,
-    sentence,
-    hint(t(`desk.joining.${current}Effect`)),
+    h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons),
+    accessSentence(desk.server.summary.access),
     current === "list" && losesNames(desk) ? warning(t("desk.joining.namesNotKept")) : "",
-    mode === "accounts" && current !== "list" ? warning(t("desk.joining.flagAccounts"), " ", flag) : "",
-    current === "code" ? h("p", { class: "desk-code" }, code) : "",
+    needsAccounts ? warning(t("desk.joining.flagAccounts"), " ", authFlag(desk)) : "",
   ];
 }
 
 /** Asks first if the choice opens the board to everybody, or lets earlier visitors into a private board again. */
-async function choose(desk: Desk, choice: Choice, code: string): Promise<unknown> {
-  const run = () => save(desk, choice, code);
+async function choose(desk: Desk, choice: Choice): Promise<unknown> {
+  const run = () => save(desk, choice);
   const ask = (label: string, effect: Child) =>
     desk.openStep({ title: question(label), body: [effect], action: { label, run } });
   if (choice === "anybody") return ask(t("desk.joining.open"), h("p", {}, t("desk.joining.anybodyEffect")));
@@ -54,7 +67,8 @@ async function choose(desk: Desk, choice: Choice, code: string): Promise<unknown
 }
 
 /** The room code is set before the list ends, so that the board is never open in between. */
-async function save(desk: Desk, choice: Choice, code: string): Promise<void> {
+async function save(desk: Desk, choice: Choice): Promise<void> {
+  const { code } = await desk.server.get<Room>("room"); // another host may have changed it
   if (choice === "code" && code === "") await desk.server.send("POST", "room", { on: true });
   if (choice === "anybody" && code !== "") await desk.server.send("POST", "room", { on: false });
   const byList = choice === "list";

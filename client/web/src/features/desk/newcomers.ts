@@ -10,7 +10,7 @@ const WAIT_SECONDS = [0, 60, 120, 300];
 export function newcomersSection(desk: Desk): Part {
   const value = () => {
     const { newcomer_wait_ms: waitMs, captcha } = desk.settings;
-    return [waitMs && duration(waitMs), captcha && t("desk.captcha")].filter(Boolean).join(" · ");
+    return [waitMs && duration(waitMs), captcha && t("desk.captcha")].filter(Boolean).join(" · ") || t("desk.newcomers.noWait");
   };
   return section(t("desk.newcomersTitle"), value, () => form(desk), () => [value(), desk.settings.keep_names]);
 }

@@ -7,16 +7,22 @@ import { canvasOf } from "../templates/picture.ts";
 import type { Desk } from "./desk.ts";
 import { Search } from "./lists.ts";
 import { nameInput } from "./person.ts";
-import { field, hint, item, list, nameList, question, rectText, row, section, type Child, type Part } from "./widgets.ts";
+import { countText, field, hint, item, list, nameList, question, rectText, row, section, type Child, type Part } from "./widgets.ts";
 
 /** At three bytes a character, this is the longest note that the server accepts. */
 const WHY_CHARS_MAX = 99;
+/** The server lists at most this many groups. */
+const GROUPS_LISTED_MAX = 200;
 
 export function playerGroupsSection(desk: Desk): Part {
   const rows = (groups: GroupSummary[]) => [groups.length === 0 ? hint(t("desk.noGroups")) : list(groups.map((group) => groupItem(desk, group)))];
   const finder = new Search(t("desk.findGroup"), (search) => desk.load(`groups?${new URLSearchParams({ search })}`, rows));
-  const value = () => (desk.settings.groups_off ? t("desk.groupsAreOff") : "");
-  return section(t("desk.playerGroups"), value, () => [hostButtons(desk), ...finder.run()], () => [desk.revision, value(), desk.settings.pinned_group]);
+  const state = () => {
+    if (desk.settings.groups_off) return t("desk.groupsAreOff");
+    return countText(desk.latest<GroupSummary[]>("groups"), GROUPS_LISTED_MAX);
+  };
+  const key = () => [desk.revision, desk.settings.groups_off, desk.settings.pinned_group];
+  return section(t("desk.playerGroups"), state, () => [hostButtons(desk), ...finder.run()], key);
 }
 
 function hostButtons(desk: Desk): Child {

@@ -7,6 +7,7 @@ import type { Desk } from "./desk.ts";
 import { inviteName, linkButton, revokeButton, showPersonalLink } from "./links.ts";
 import { pages, Search, type Page } from "./lists.ts";
 import { confirmErase, confirmRename, isMe } from "./person.ts";
+import { botSearchButton } from "./timing.ts";
 import { item, question, section, type Child, type Part } from "./widgets.ts";
 
 export function playersSection(desk: Desk): Part {
@@ -17,7 +18,8 @@ export function playersSection(desk: Desk): Part {
     none: t(next ? "desk.noPlayersYet" : cursor ? "desk.noMoreMatches" : "desk.noPlayers"),
   });
   const finder = new Search(t("desk.findPlayer"), (search) => pages(desk, (page) => `people?${new URLSearchParams({ search, page })}`, read));
-  return section(t("desk.players"), () => "", () => finder.run(), () => desk.revision);
+  const state = () => t("desk.players.online", { count: desk.server.summary.people });
+  return section(t("desk.players"), state, () => [...finder.run(), botSearchButton(desk)], () => desk.revision);
 }
 
 function playerItem(desk: Desk, person: Invite): HTMLElement {

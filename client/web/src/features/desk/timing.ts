@@ -5,7 +5,7 @@ import type { PlayerTiming, Timing, TimingFacts } from "../../protocol/api.gen.t
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
-import { hint, item, list, row, section, warning, type Child, type Part } from "./widgets.ts";
+import { hint, item, list, row, warning, type Child } from "./widgets.ts";
 
 /** With fewer placements than this, the desk says that it cannot tell. */
 const PLACEMENTS_MIN = 30;
@@ -59,8 +59,8 @@ export function openTiming(desk: Desk, user: string, extra: Child[] = [], onBann
 export const timingButton = (desk: Desk, user: string) =>
   desk.button(`${t("desk.timing.open")}…`, () => openTiming(desk, user));
 
-/** The section "Look for bots". It keeps the players with an unusual timing apart from those who are only eager. */
-export function timingSection(desk: Desk): Part {
+/** The button "Look for bots". Its list keeps the players with an unusual timing apart from those who are only eager. */
+export function botSearchButton(desk: Desk): HTMLElement {
   const playerItem = ({ user, facts }: PlayerTiming) =>
     item(userWords(user), FACTS.map(([label, text]) => `${t(label)}: ${text(facts)}`), timingButton(desk, user));
   const build = ({ players, incomplete }: Timing): Child[] => {
@@ -75,5 +75,6 @@ export function timingSection(desk: Desk): Part {
       incomplete ? hint(t("desk.timing.incomplete")) : "",
     ];
   };
-  return section(t("desk.timing.section"), () => "", () => [desk.load("timing", build)], () => desk.revision);
+  const title = t("desk.timing.search");
+  return desk.button(`${title}…`, () => desk.openStep({ title, body: [desk.load("timing", build)] }));
 }

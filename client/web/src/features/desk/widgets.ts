@@ -1,6 +1,6 @@
 // The controls and phrases that the desk's tabs share.
 
-import { h, leftWords, momentWords, spoken, t, userWords } from "../../app.js";
+import { h, leftWords, momentWords, numberText, spoken, t, userWords } from "../../app.js";
 import { isolate } from "../../page/base/bidi.ts";
 import { serverNow } from "../../page/base/time.ts";
 import { NUMBER_FIELD } from "../../page/base/typed.ts";
@@ -65,27 +65,48 @@ export function keyed(
     const next = JSON.stringify(key());
     if (next === shown || isHeld(element)) return;
     shown = next;
-    const focused = element.contains(document.activeElement);
+    const focused = element.contains(document.activeElement) ? document.activeElement : null;
     element.replaceChildren(...build());
-    if (focused) element.querySelector("button")?.focus();
+    if (focused === null) return;
+    const buttons = [...element.querySelectorAll("button")];
+    const successor = buttons.find((button) => button.textContent === focused.textContent) ?? buttons[0];
+    successor?.focus();
   };
   return { element, update };
 }
 
-/** A collapsible section whose heading shows the current value. Its content is built when it opens and when the key changes. */
-export function section(title: string, value: () => string, build: () => Child[], key: () => unknown = value): Part {
+/**
+ * A collapsible section whose heading shows the current value. Its content is built when it opens and when the key changes.
+ * The inner sections follow the content, and stay as they are when it is rebuilt.
+ */
+export function section(
+  title: string, value: () => string, build: () => Child[], key: () => unknown = value, inner: readonly Part[] = [],
+): Part {
   const heading = keyed(h("span"), value, () => [value()]);
   const isHeld = (holder: Element): boolean => element.open && hasDraft(holder); // closing discards a draft
   const content = keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []), isHeld);
   const toggle = () => {
     content.update();
     if (element.open) element.scrollIntoView({ block: "nearest" });
+    else for (const part of inner) part.element.removeAttribute("open");
   };
+  // Of the sections with the same name, only one is open at a time.
+  for (const part of inner) part.element.setAttribute("name", "desk-inner");
   const element: HTMLDetailsElement = h("details", { class: "desk-section", name: "desk", toggle },
     h("summary", {}, h("strong", {}, title), heading.element),
     content.element,
+    ...inner.map((part) => part.element),
   );
-  return { element, update: () => [heading, content].forEach((part) => part.update()) };
+  return { element, update: () => [heading, content, ...inner].forEach((part) => part.update()) };
+}
+
+/** Hides a part unless the condition holds. */
+export function shownIf(condition: () => boolean, part: Part): Part {
+  const update = () => {
+    part.element.hidden = !condition();
+    if (!part.element.hidden) part.update();
+  };
+  return { element: part.element, update };
 }
 
 export function group(...parts: Part[]): Part {
@@ -106,6 +127,13 @@ export const nameList = (users: readonly string[]) => new Intl.ListFormat(spoken
 
 /** Lists a few users, and counts more than that. users may be only the first of them. */
 export const names = (users: readonly string[], count = users.length) => (count > Math.min(NAMES_MAX, users.length) ? t("desk.peopleCount", { n: count }) : nameList(users));
+
+/** The length of a list that the server cuts off at max rows. */
+export function countText(rows: readonly unknown[] | undefined, max: number): string {
+  if (rows === undefined) return "";
+  if (rows.length === 0) return t("desk.none");
+  return numberText(rows.length) + (rows.length >= max ? "+" : "");
+}
 
 /** A length of time, exact to the second. */
 export function duration(ms: number): string {

@@ -3,11 +3,9 @@
 import { addTexts, h, setText, t } from "../../app.js";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import { wordText } from "../../protocol/hash.ts";
-import { cardsView } from "../desk/cards.ts";
 import type { Desk } from "../desk/desk.ts";
 import { growthButton } from "../desk/growth.ts";
-import { joiningChoice, needsInvites } from "../desk/joining.ts";
-import { guestLinkView } from "../desk/links.ts";
+import { joiningKey, joiningView } from "../desk/joining-section.ts";
 import { nextClosing, nextOpening } from "../desk/schedule.ts";
 import { sizeAndPace } from "../desk/size-and-pace.ts";
 import { plannedList, timesForm } from "../desk/timetable.ts";
@@ -47,7 +45,7 @@ const TIMES: Form = {
   key: ({ settings }) => [nextOpening(settings)?.at_ms, nextClosing(settings)?.at_ms],
 };
 const GROWTH: Form = { build: (desk) => [growthButton(desk), plannedList(desk)], key: (desk) => desk.settings.plan };
-const GUESTS: Form = { build: guests, key: (desk) => [desk.revision, needsInvites(desk), desk.server.summary.access] };
+const GUESTS: Form = { build: joiningView, key: joiningKey };
 
 const STAGES: readonly Stage[] = [
   { name: "identity", title: "setup.identity", forms: [{ build: identity, key: identityKey }] },
@@ -55,13 +53,6 @@ const STAGES: readonly Stage[] = [
   { name: "times", title: "desk.schedule", forms: [TIMES, GROWTH] },
   { name: "guests", title: "desk.joining", forms: [GUESTS], adds: true },
 ];
-
-function guests(desk: Desk): Child[] {
-  return [desk.load<{ code: string; link: string }>("room", ({ code, link }) => [
-    ...joiningChoice(desk, code),
-    ...(needsInvites(desk) ? cardsView(desk) : guestLinkView(desk, link)),
-  ])];
-}
 
 /** The tab "Event" of a host: its sections below a button that opens the guide, or the guide in their place. */
 export class SetupGuide implements Part {
