@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -14,10 +15,13 @@ import (
 // portsTriedMax is how many ports in a row a party tries before it fails. Windows reserves them by the hundred.
 const portsTriedMax = 2000
 
-// partyPorts are the ports of a party. It keeps them for its next start, because the guests' links name the port.
+// partyPorts are the ports of a party.
 type partyPorts struct {
 	Players   uint16 `json:"players"`
 	Operators uint16 `json:"operators"`
+	// Usual is the players' port of the first start, while another program has it. Otherwise it is 0.
+	// The party goes back to that port as soon as it can, because the guests' links name it.
+	Usual uint16 `json:"usual,omitempty"`
 }
 
 func (p *party) portsPath() string { return filepath.Join(p.launcherDir(), "ports.json") }
@@ -31,12 +35,13 @@ func (p *party) savedPorts() (ports partyPorts, _ error) {
 	return ports, err
 }
 
-// choosePorts returns the ports of the latest start, or the next ones that are free. It saves them.
+// choosePorts returns the party's usual ports, or the next ones that are free. It saves them.
 func (p *party) choosePorts(s *terminal.Streams) (ports partyPorts, _ error) {
-	wanted, err := p.savedPorts()
+	latest, err := p.savedPorts()
 	hasRun := err == nil
-	if !hasRun {
-		wanted = p.firstPorts
+	wanted := p.firstPorts
+	if hasRun {
+		wanted.Players = cmp.Or(latest.Usual, latest.Players)
 	}
 	ports.Players, err = p.freePort(wanted.Players, wanted.Operators)
 	if err != nil {
@@ -46,11 +51,16 @@ func (p *party) choosePorts(s *terminal.Streams) (ports partyPorts, _ error) {
 	if err != nil {
 		return ports, err
 	}
-	if hasRun && ports == wanted {
-		return ports, nil // without a write, so that a full disk does not prevent the start
-	}
-	if hasRun && ports.Players != wanted.Players {
+	moved := hasRun && ports.Players != wanted.Players
+	switch {
+	case moved:
+		ports.Usual = wanted.Players
 		fmt.Fprintf(s.Err, "Another program now uses port %d, so your guests need the new address.\n", wanted.Players)
+	case hasRun && ports.Players != latest.Players:
+		fmt.Fprintf(s.Err, "The party is back on its usual port %d.\n", ports.Players)
+	}
+	if hasRun && ports == latest {
+		return ports, nil // without a write, so that a full disk does not prevent the start
 	}
 	content, _ := json.Marshal(ports) // plain values
 	return ports, os.WriteFile(p.portsPath(), content, 0o600)

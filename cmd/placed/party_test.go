@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -152,6 +153,47 @@ func TestPartyAvoidsTakenPorts(t *testing.T) {
 		if told := s.stderr.Count("your guests need the new address") > 0; told != hasRun {
 			t.Errorf("after an earlier run: %v; the party printed %q", hasRun, s.stderr.String())
 		}
+	}
+}
+
+// TestPartyReturnsToItsPort: one start beside another program does not end the guests' links for good.
+func TestPartyReturnsToItsPort(t *testing.T) {
+	p := newParty(t)
+	choose := func() (partyPorts, string) {
+		t.Helper()
+		var said strings.Builder
+		ports, err := p.choosePorts(&terminal.Streams{Err: &said})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ports, said.String()
+	}
+	if err := os.MkdirAll(p.launcherDir(), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	usual, _ := choose()
+
+	var others []net.Listener
+	for _, port := range []uint16{usual.Players, usual.Operators} {
+		other, err := net.Listen("tcp", netip.AddrPortFrom(loopback4, port).String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		others = append(others, other)
+	}
+	for range 2 {
+		if moved, said := choose(); moved.Players == usual.Players || !strings.Contains(said, "the new address") {
+			t.Errorf("beside another program, the party chose %+v and said %q", moved, said)
+		}
+	}
+	for _, other := range others {
+		other.Close()
+	}
+	if back, said := choose(); back != usual || !strings.Contains(said, "back on its usual port") {
+		t.Errorf("afterwards, the party chose %+v and said %q, want %+v", back, said, usual)
+	}
+	if again, said := choose(); again != usual || said != "" {
+		t.Errorf("at the next start, the party chose %+v and said %q, want %+v and nothing", again, said, usual)
 	}
 }
 
