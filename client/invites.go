@@ -13,6 +13,7 @@ type Invitation struct {
 	board.Invite
 	State string `json:"state"`          // open, used, expired or revoked
 	Link  string `json:"link,omitempty"` // set for valid invites. Secret: it signs in as that person
+	Code  string `json:"code,omitempty"` // what a guest can type instead of Link, and as secret. The staff has none
 }
 
 // InvitesAskedMax is how many invites a node creates or revokes in one request.

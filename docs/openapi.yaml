@@ -600,6 +600,9 @@ paths:
         The first use binds the invite to the chosen name, and later uses sign that name in.
         A missing name gets 422 invite_name, and one that looks like another guest's gets 409 name_taken.
         An unknown, revoked or expired invite gets 403 invite.
+        A card's code stands for its link. A code that no card has gets 403 card_code, and that of a moderator or a host gets 403 card_staff.
+        After ten wrong codes that share a group of four letters, an address may send that group only once in ten seconds (429).
+        A new code works on other nodes within a second.
       requestBody:
         required: true
         content:
@@ -609,7 +612,7 @@ paths:
               required: [invite]
               additionalProperties: false
               properties:
-                invite: {type: string, description: "The link, or its part after #invite=."}
+                invite: {type: string, description: "The link, its part after #invite=, or the code of its card. In a card's code, case, spaces and dashes do not matter."}
                 name: {type: string, description: Needed only at the first use of an unnamed invite.}
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -3952,6 +3955,12 @@ components:
         invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
         sign_in_url: {type: string, description: Where people sign in with jwt and proxy.}
+        addresses:
+          type: array
+          items: {type: string}
+          description: >-
+            Where guests reach the page at the moment, the most likely address first. A projector shows it.
+            Only for a request to localhost, and without a public URL only for one from the node's own machine.
     ListText:
       type: object
       required: [text]
@@ -4238,6 +4247,7 @@ components:
         sign_in: {type: string, description: "The sign-in mode in which the name was claimed; the entry is valid only there. Missing for an invite."}
         state: {type: string, enum: [open, used, expired, revoked]}
         link: {type: string, description: Secret. Anybody who has it can sign in as this person.}
+        code: {type: string, description: "The code of the card, such as K7PQ-M2XD-9HWA. It is as secret as the link, and comes only with it. Only invites without a role have one."}
     Ban:
       type: object
       required: [user, until_ms, by, why, at_ms]
@@ -5023,6 +5033,8 @@ components:
         - busy
         - captcha
         - captcha_unavailable
+        - card_code
+        - card_staff
         - clock
         - colour
         - conflict

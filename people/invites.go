@@ -156,3 +156,17 @@ func (iv *Invites) List(ctx context.Context) []board.NameEntry {
 	iv.journal.RUnlock()
 	return iv.directory.describeLinks(ctx, ids)
 }
+
+// IDsFrom returns the IDs of invites, valid or not, from memory. It begins at a position in the list of all entries.
+// A caller that passes 0 at first, and then each time the last result next, gets every invite once.
+func (iv *Invites) IDsFrom(position int) (ids []string, next int) {
+	iv.journal.RLock()
+	defer iv.journal.RUnlock()
+	entries := iv.registry.Entries()
+	for _, entry := range entries[position:] {
+		if registry.IsInvite(entry) {
+			ids = append(ids, entry.ID)
+		}
+	}
+	return ids, len(entries)
+}

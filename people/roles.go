@@ -90,6 +90,17 @@ func (r *Roles) Of(user board.UserID) board.Role {
 	return entry.Role
 }
 
+// OfLink returns the role with which a link signs in. A link that has ended has none.
+func (r *Roles) OfLink(id string) board.Role {
+	r.journal.RLock()
+	defer r.journal.RUnlock()
+	entry := r.registry.ByID(id)
+	if invalid := r.registry.Check(entry, time.Now().UnixMilli()); invalid != nil {
+		return board.RoleNone
+	}
+	return entry.Role
+}
+
 // HadRole reports whether a user has ever been a moderator or host, also under an earlier link.
 func (r *Roles) HadRole(user board.UserID) bool {
 	r.journal.RLock()

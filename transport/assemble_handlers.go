@@ -148,6 +148,7 @@ func (s *Server) assemblePlaying() {
 		PlayerStatus: deps.Placer.PlayerStatus,
 		Legacy:       s.legacy.api,
 		FailLegacy:   s.legacy.writeError,
+		Addresses:    s.urls.ForProjector,
 		SignInURL:    cfg.SignInURL,
 		Timeout:      cfg.QueryTimeout,
 	})

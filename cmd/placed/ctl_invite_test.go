@@ -154,6 +154,11 @@ func TestPrintedInvites(t *testing.T) {
 		t.Fatalf("got rows %q, %v; want a heading and 3 guests", rows, err)
 	}
 	html := readText(t, page)
+	typed := rows[1][5]
+	if in, err := (&client.API{URL: s.board}).UseInvite(t.Context(), typed, ""); err != nil || in.User != "Ada" {
+		t.Errorf("the code %q signs in %+v, %v, want Ada", typed, in, err)
+	}
+	wantContains(t, html, "<code>"+typed+"</code>", "<b>https://board.example.org</b>")
 	if strings.Contains(html, "<b>Bob</b>") || !strings.Contains(html, "Zoë") ||
 		strings.Count(html, "<h2>Night of &lt;Tiles&gt;</h2>") != strings.Count(html, "<svg") {
 		t.Error("names are not escaped, or missing")

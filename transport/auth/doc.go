@@ -7,6 +7,7 @@
 //   - The registry is people.Service. It says what a user is called now, and whether their sign-in still counts.
 //   - An entry is the registry's record that a user owns a name. Each entry has a personal link, which signs its
 //     owner in. An invite is such a link, too.
+//   - A card code is twelve letters that a guest can type instead of opening their invite.
 //   - To claim a name is to get an entry for it. Unless the setting keep_names is on, people only use a name.
 //     That name is then their user ID, and anybody else may use it too.
 //   - A name-only token has a name, but does not show that its holder ever had a right to it. It grants no role.

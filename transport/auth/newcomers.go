@@ -5,11 +5,9 @@ import (
 	"encoding/base32"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/networks"
 	"github.com/placed-board/placed/transport/auth/captcha"
@@ -26,12 +24,8 @@ const (
 	roomCodeBytes = 5
 )
 
-var (
-	// roomLetters leaves out I, O, 0 and 1, which people confuse.
-	roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
-	// codeSeparators removes what people may type between the characters of a room code.
-	codeSeparators = strings.NewReplacer("-", "", " ", "")
-)
+// roomLetters leaves out I, O, 0 and 1, which people confuse.
+var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
 
 // Newcomers enforces what keeps a banned player from starting again: the guest list, the ban of their browser,
 // a closed network, the room code and the captcha. It also starts the wait before the first tile, which actors enforce.
@@ -122,7 +116,7 @@ func (n *Newcomers) checkNetwork(r *http.Request) error {
 
 func (n *Newcomers) checkRoomCode(r *http.Request) error {
 	code := n.RoomCode()
-	given := strings.ToUpper(codeSeparators.Replace(textfile.Narrow(r.Header.Get(roomHeader))))
+	given := typedCode(r.Header.Get(roomHeader))
 	if code != "" && !hmac.Equal([]byte(given), []byte(code)) {
 		return problem.New(problem.Room, "")
 	}

@@ -21,6 +21,7 @@ type LinkSignIn struct {
 	queryTimeout   time.Duration
 	publicURL      func() string
 	signer         *Signer
+	cardCodes      *cardCodes
 	identifier     *Identifier
 	bans           *browserBans
 	nameRules      *nameRules
@@ -36,6 +37,7 @@ func newLinkSignIn(cfg Config, deps Deps, parts *shared) *LinkSignIn {
 		queryTimeout:   cfg.QueryTimeout,
 		publicURL:      deps.PublicURL,
 		signer:         parts.signer,
+		cardCodes:      newCardCodes(deps, parts.signer),
 		identifier:     parts.identifier,
 		bans:           parts.browserBans,
 		nameRules:      parts.nameRules,
@@ -66,7 +68,7 @@ func (s *LinkSignIn) hostEntryID() string { return fmt.Sprintf("%016x", s.board.
 
 // useLinkRequest is the body of POST /api/v1/invite.
 type useLinkRequest struct {
-	Invite string `json:"invite"` // the code, or the whole link
+	Invite string `json:"invite"` // the link, its code, or a card code
 	Name   string `json:"name"`   // needed only at the first use of an unnamed invite
 }
 
@@ -77,10 +79,9 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 	if err := httpjson.Read(w, r, bodyBytesMax, &body); err != nil {
 		return Identity{}, err
 	}
-	entryID, ok := s.signer.EntryOfLink(textfile.Narrow(body.Invite))
-	if !ok {
-		s.metrics.badTokens[tokenForged].Inc()
-		return Identity{}, problem.New(problem.Invite, "it was not made by this board, or is not complete")
+	entryID, err := s.findEntry(r, body.Invite)
+	if err != nil {
+		return Identity{}, err
 	}
 	name, err := names.Choose(body.Name)
 	if err != nil && body.Name != "" {
@@ -117,6 +118,27 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 		return Identity{}, s.registryErrors.forSignIn(err)
 	}
 	return identityOfOwner(entry), nil
+}
+
+// findEntry returns the ID of the entry that a link or a card code stands for. The entry may have ended.
+func (s *LinkSignIn) findEntry(r *http.Request, typed string) (entryID string, err error) {
+	if entryID, isLink := s.signer.EntryOfLink(textfile.Narrow(typed)); isLink {
+		return entryID, nil
+	}
+	letters := typedCode(typed)
+	if len(letters) != cardCodeChars {
+		s.metrics.badTokens[tokenForged].Inc()
+		return "", problem.New(problem.Invite, "it was not made by this board, or is not complete")
+	}
+	entryID, err = s.cardCodes.find(r, letters)
+	if err != nil {
+		s.metrics.badTokens[tokenForged].Inc()
+		return "", err
+	}
+	if s.registry.Roles.OfLink(entryID) != board.RoleNone { // a code is too easy to read over a shoulder
+		return "", problem.New(problem.CardStaff, "")
+	}
+	return entryID, nil
 }
 
 // checkBans returns an error if a ban keeps the client from choosing the name of a link.

@@ -69,6 +69,8 @@ const (
 	Proxy            = "proxy"
 	Invite           = "invite"
 	InviteName       = "invite_name"
+	CardCode         = "card_code"
+	CardStaff        = "card_staff"
 	NameTaken        = "name_taken"
 	Room             = "room"
 	Network          = "network"
@@ -125,6 +127,8 @@ var ownProblems = map[string]struct {
 	Proxy:      {http.StatusForbidden, "Only a trusted proxy may say who you are."},
 	Invite:     {http.StatusForbidden, "This invite is not valid. Ask the host for another one."},
 	InviteName: {http.StatusUnprocessableEntity, "Welcome! Choose a name: it is yours from then on."},
+	CardCode:   {http.StatusForbidden, "No card has this code. Check each letter, or ask the host."},
+	CardStaff:  {http.StatusForbidden, "A card's code cannot sign in a moderator or a host. Ask the host for a link."},
 	Room:       {http.StatusForbidden, "New players need the current room code. Ask the host for it."},
 	Network: {
 		http.StatusForbidden,

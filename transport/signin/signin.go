@@ -36,6 +36,9 @@ type Deps struct {
 	Legacy     Legacy                           // nil if the node lacks the API of 2017
 	FailLegacy func(http.ResponseWriter, error) // answers with an error in the format of that API
 
+	// Addresses returns the page's addresses for guests, or nil if the sender of the request may not know them.
+	Addresses func(*http.Request) []string
+
 	SignInURL string        // where people sign in, if that is another site
 	Timeout   time.Duration // how long a request waits for its answer
 }
@@ -75,7 +78,13 @@ func (a *API) Options() Options {
 	}
 }
 
+// signInResponse is the answer to GET /api/v1/sign-in.
+type signInResponse struct {
+	Options
+	Addresses []string `json:"addresses,omitzero"` // for a projector on the node's own machine
+}
+
 // GetSignIn answers GET /api/v1/sign-in.
-func (a *API) GetSignIn(w http.ResponseWriter, _ *http.Request) error {
-	return httpjson.Write(w, http.StatusOK, a.Options())
+func (a *API) GetSignIn(w http.ResponseWriter, r *http.Request) error {
+	return httpjson.Write(w, http.StatusOK, signInResponse{Options: a.Options(), Addresses: a.deps.Addresses(r)})
 }

@@ -60,6 +60,9 @@ var actions = []action{
 	{"ban or unban a guest", 1, (*game).banOrUnbanGuest},
 	{"name a guest", 1, (*game).nameGuest},
 	{"sign a guest out", 1, (*game).signOutGuest},
+	{"make a card", 1, (*game).makeCard},
+	{"replace a card", 1, (*game).replaceCard},
+	{"revoke a card", 1, (*game).revokeCard},
 
 	{"found a group", 4, (*game).foundGroup},
 	{"follow a group", 4, (*game).followGroup},

@@ -40,6 +40,7 @@ type model struct {
 
 	players  []*player
 	guests   []*guest
+	cards    []*card
 	bans     []ban
 	removals []*removal
 	reports  []*report

@@ -35,6 +35,7 @@ var readers = []reader{
 	{"rankings", (*game).readRankings},
 	{"groups", (*game).readGroups},
 	{"guests", (*game).readGuests},
+	{"cards", (*game).readCards},
 	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
 	{"atlases", (*game).readAtlases},

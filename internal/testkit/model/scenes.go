@@ -99,6 +99,9 @@ var scenes = []string{
 	// The newcomers' wait never refuses a retry, and ends with the first tile.
 	"back up, turn the wait off and on, look, restore, next event, resize, turn the wait off and on",
 
+	// A card's code ends with its link, and no restore brings it back.
+	"make a card, make a card, look, back up, replace a card, revoke a card, make a card, restore, look, reset",
+
 	// A private board with a guest list shuts anonymous guests out, and a restore keeps both switches.
 	"ban or unban a guest, ban or unban a guest, private or public, invites only or not, name a guest, look, " +
 		"back up, private or public, invites only or not, look, restore",

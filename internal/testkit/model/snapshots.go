@@ -18,7 +18,9 @@ type snapshot struct {
 func (g *game) snapshot() snapshot {
 	s := snapshot{model: g.model, at: g.now}
 	s.history = g.clone()
-	s.undo = slices.Concat(remember(g.players), remember(g.guests), remember(g.removals), remember(g.reports))
+	s.undo = slices.Concat(
+		remember(g.players), remember(g.guests), remember(g.cards), remember(g.removals), remember(g.reports),
+	)
 	return s
 }
 

@@ -16,6 +16,7 @@ type EntryWithLink struct {
 	board.NameEntry
 	State string `json:"state"`          // "open", "used", "expired" or "revoked"
 	Link  string `json:"link,omitempty"` // only if it is valid, and the caller may see it
+	Code  string `json:"code,omitempty"` // of its card; only beside the link, and only for an invite without a role
 }
 
 // withLinks returns entries as the request's caller may see them.
@@ -35,6 +36,7 @@ func withLinks(r *http.Request, names naming.Directory, a *auth.Authenticator, l
 		valid := state == "open" || state == "used"
 		if valid && mode.HasLinks() && maySeeLink(caller, &entry) {
 			shown[i].Link = a.Links.URL(entry.ID)
+			shown[i].Code = a.Signer().CardCode(&entry)
 		}
 	}
 	nameAuthor := func(n naming.Namer, entry *EntryWithLink) { n.By(&entry.By) }

@@ -89,6 +89,28 @@ func (b *Builder) GuestAddresses(r *http.Request) []admin.GuestAddress {
 	return addresses
 }
 
+// ForProjector returns the addresses that a page on localhost may show to guests, the most likely one first.
+// The list is empty if the machine is in no network. It is nil if the node listens only on loopback, or if r does not
+// come straight from this machine: only the staff and this machine may learn which networks the machine is in.
+func (b *Builder) ForProjector(r *http.Request) []string {
+	if !isLocalhost(b.requested(r).Hostname()) {
+		return nil
+	}
+	if b.Configured != "" {
+		return []string{b.Public()}
+	}
+	client := b.Clients.Of(r)
+	forwarded := client.Proxied() || r.Header.Get("X-Forwarded-For") != "" || r.Header.Get("Forwarded") != ""
+	if forwarded || !client.Addr.IsLoopback() || limit.AddressOf(b.ListenAddr()).IsLoopback() {
+		return nil
+	}
+	addresses := []string{}
+	for _, address := range b.GuestAddresses(r) {
+		addresses = append(addresses, address.URL)
+	}
+	return addresses
+}
+
 func isLocalhost(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
 // Secure reports whether the client uses TLS, to this node or to a proxy.

@@ -95,9 +95,10 @@ func (p *linkOutput) print(root *Command, s *terminal.Streams, invites []client.
 
 func writeInviteCSV(w io.Writer, invites []client.Invitation) error {
 	c := csv.NewWriter(w)
-	rows := [][]string{{"id", "name", "state", "expires", "link"}}
+	rows := [][]string{{"id", "name", "state", "expires", "link", "code"}}
 	for _, i := range invites {
-		rows = append(rows, []string{i.ID, textfile.EscapeCell(string(i.FullName())), i.State, optionalTime(i.ExpiresMs), i.Link})
+		name := textfile.EscapeCell(string(i.FullName()))
+		rows = append(rows, []string{i.ID, name, i.State, optionalTime(i.ExpiresMs), i.Link, i.Code})
 	}
 	return c.WriteAll(rows)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"strings"
 
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/qr"
@@ -26,14 +27,19 @@ main { display: grid; grid-template-columns: repeat(3, 1fr); }
 section { border: 1px dashed #999; padding: 4mm; text-align: center; break-inside: avoid; }
 svg { width: 38mm; height: 38mm; forced-color-adjust: none; }
 h2 { font-size: 1em; margin: 0 0 2mm; overflow-wrap: anywhere; }
-b { display: block; min-height: 1.3em; }
-small { display: block; font-size: 7pt; overflow-wrap: anywhere; }
+b { display: block; min-height: 1.3em; overflow-wrap: anywhere; }
+p { margin: 0; }
+code { display: block; margin: 1mm 0; font: bold 14pt monospace; white-space: nowrap; }
+small { display: block; font-size: 8pt; overflow-wrap: anywhere; }
 {{if .Logo}}section::before { content: ""; display: block; height: 12mm; margin-bottom: 2mm; background: url("{{.Logo}}") center / contain no-repeat; print-color-adjust: exact; -webkit-print-color-adjust: exact; }
 {{end}}</style>
 </head>
 <body>
 <main>
-{{range .Cards}}<section>{{if $.Title}}<h2>{{$.Title}}</h2>{{end}}{{.Code}}<b>{{.Name}}</b>Scan it, or open the link. It is yours alone.<small>{{.Link}}</small></section>
+{{range .Cards}}<section>{{if $.Title}}<h2>{{$.Title}}</h2>{{end}}<b>{{.Name}}</b>{{.QR}}
+{{- if .Code}}<p>Scan it, or open<br><b>{{.Address}}</b>and sign in with your code:</p><code>{{.Code}}</code>
+<small>If that address does not work, ask for today's. Your code stays the same. Keep it secret.</small>
+{{- else}}<p>Scan it, or open the link. It is yours alone.</p><small>{{.Link}}</small>{{end}}</section>
 {{end}}</main>
 </body>
 </html>
@@ -42,16 +48,24 @@ small { display: block; font-size: 7pt; overflow-wrap: anywhere; }
 // writeInvitePage writes a page with a QR code for each invite, under a title and a logo (PNG) unless they are empty.
 func writeInvitePage(w io.Writer, title string, logo []byte, invites []client.Invitation) error {
 	type card struct {
-		Name, Link string
-		Code       template.HTML
+		Name, Link, Address string
+		Code                string // "" for a name that a player has chosen, and from an older node
+		QR                  template.HTML
 	}
 	cards := make([]card, 0, len(invites))
 	for _, i := range invites {
-		code, err := svgOf(i.Link)
+		svg, err := svgOf(i.Link)
 		if err != nil {
 			return fmt.Errorf("QR code of invite %s: %w", i.ID, err)
 		}
-		cards = append(cards, card{Name: string(i.FullName()), Link: i.Link, Code: template.HTML(code)}) // safe: only numbers and fixed text
+		address, _, _ := strings.Cut(i.Link, "/#")
+		cards = append(cards, card{
+			Name:    string(i.FullName()),
+			Link:    i.Link,
+			Address: strings.TrimPrefix(address, "http://"),
+			Code:    i.Code,
+			QR:      template.HTML(svg), // safe: only numbers and fixed text
+		})
 	}
 	var logoURL template.URL // in the style sheet, so that the file holds it once
 	if logo != nil {

@@ -1,0 +1,62 @@
+package model
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/placed-board/placed/client"
+)
+
+// This file has the cards: invites whose owners sign in by typing a code. A restore and a reset keep all of this.
+
+type card struct {
+	name, code string
+	ended      bool
+}
+
+func (g *game) someCard() *card {
+	return pick(g, filter(g.cards, func(c *card) bool { return !c.ended }))
+}
+
+func (g *game) makeCard() {
+	name := fmt.Sprint("Pia", g.number(g.now))
+	g.tell("make a card for %s", name)
+	create := func() ([]client.Invitation, error) { return g.admin.CreateInvites(g.ctx, 0, []string{name}, 0, "") }
+	made, _ := send(g, true, create)
+	g.cards = append(g.cards, &card{name: name, code: made[0].Code})
+}
+
+func (g *game) replaceCard() {
+	lost := g.someCard()
+	if lost == nil {
+		return
+	}
+	g.tell("replace the card of %s", lost.name)
+	made, _ := send(g, true, func() (client.Invitation, error) { return g.admin.ReplaceLink(g.ctx, lost.name, "") })
+	lost.ended = true
+	g.cards = append(g.cards, &card{name: lost.name, code: made.Code})
+	g.protect()
+}
+
+func (g *game) revokeCard() {
+	c := g.someCard()
+	if c == nil {
+		return
+	}
+	g.tell("revoke the card of %s", c.name)
+	send(g, true, func() ([]client.Invitation, error) { return g.admin.RevokeInvites(g.ctx, []string{c.name}, "") })
+	c.ended = true
+	g.protect()
+}
+
+func (g *game) readCards(got, want *lines) {
+	for i, c := range g.cards {
+		answer, err := g.call("", "POST", g.url+"/api/v1/invite", map[string]string{"invite": c.code})
+		if statusOf(err) != http.StatusForbidden {
+			got.add("the code of card %d signs in %q", i, decode[client.SignedIn](must(answer, err)).User)
+		}
+		if !c.ended {
+			want.add("the code of card %d signs in %q", i, c.name)
+		}
+	}
+}
