@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { signedInAs, submit, waitDialogText } from "./account.mjs";
 import { checkDesk, confirmStep, entry, openWithRole, pollFor, press, section, tab, waitState, waitVisible } from "./desk.mjs";
 import {
-  adminApi, check, DESKTOP, followLink, ignoreFaults, open, PHONE, settings, shot, waitReady,
+  adminApi, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, waitReady,
 } from "./harness.mjs";
 
 const CLASS = "Class 7b\t\n\t\nFirst name\tLast name\nAnn\tLee\n\t\nBob\tRat\nAnn\tLee\nAbsent\ttoday\n";
@@ -41,10 +41,11 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   await waitVisible(teacher, "works only on this computer", ".desk-step");
   await press(teacher, "Print");
   await teacher.waitForSelector("#desk-cards", { state: "attached" });
-  const names = await teacher.locator("#desk-cards p:last-of-type").allTextContents();
+  const names = await teacher.locator("#desk-cards h2").allTextContents();
   assert.deepEqual(names, ["Ann Lee", "Bob Rat", "Ann Lee 2"]);
-  cards = await teacher.locator("#desk-cards small").allTextContents();
+  cards = await teacher.locator("#desk-cards code").allTextContents();
   await press(teacher, "Done");
+  await press(teacher, "Add names");
   await teacher.getByLabel("Your guests' names").fill("Ann Lee");
   await press(teacher, "Make the cards…");
   await waitVisible(teacher, "Another Ann Lee? Add an initial.", ".desk-step");
@@ -138,7 +139,8 @@ check("a ban outlasts a sign-out on an open board, and the next pupil's card wor
   await waitDialogText(computer, "has blocked a word");
   await submit(computer, "#name", "Other");
   await waitDialogText(computer, "A banned player has used this browser");
-  await followLink(computer, new URL(cards[0]).hash);
+  await computer.click("#have-card");
+  await submit(computer, "#invite", cards[0]);
   await signedInAs(computer, "Ann Lee");
   await waitReady(computer);
   ignoreFaults(/status of (403|422)/);

@@ -179,11 +179,12 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await checkDesk(host, "names");
 
   await section(host, "Personal cards");
-  await host.getByLabel("New invitations").fill("4");
+  await press(host, "Cards without names…");
+  await host.getByLabel("Number of cards").fill("4");
   await press(host, "Create");
   await press(host, "Revoke…");
   await confirmStep(host);
-  await press(host, "Print unused invitations (3)");
+  await press(host, "Print all (3)");
   await host.waitForFunction(() => document.querySelectorAll("#desk-cards .desk-qr").length === 3);
   await checkDesk(host, "invitations");
 
@@ -281,6 +282,7 @@ check("the host chooses the network of all links, and the choice outlasts a relo
   await checkDesk(page, "network");
   await reloadAndOpen();
   await section(page, "Personal cards");
+  await press(page, "Cards without names…");
   await press(page, "Create");
   await waitVisible(page, "Done");
   assert.equal(await linkHost(), "10.42.0.1:8080");

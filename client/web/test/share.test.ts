@@ -75,10 +75,19 @@ test("the projector invites to an address that guests can open, and its link hid
   const [local, wifi, named] = ["http://localhost:8080/", "http://192.168.1.5:8080/", "https://board.example/b/"];
   const link = projectorLink(local, wifi, "K7PQ-M2XD");
   assert.equal(new URL(link).search, "?view=stream");
-  assert.deepEqual(invitationOf(link, local), { address: wifi, code: "K7PQ-M2XD" });
-  assert.deepEqual(invitationOf(projectorLink(local, local, ""), local), { address: "", code: "" });
-  assert.equal(invitationOf(projectorLink(local, local, ""), named).address, named);
-  assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude"), named), { address: named, code: "" });
+  assert.deepEqual(invitationOf(link), { address: wifi, code: "K7PQ-M2XD" });
+  assert.deepEqual(invitationOf(projectorLink(local, local, "")), { address: "", code: "" });
+  assert.equal(invitationOf(projectorLink(local, local, ""), [named]).address, named);
+  assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude")), { address: named, code: "" });
+});
+
+test("the projector follows the laptop into another Wi-Fi, and keeps the host's choice while it exists", () => {
+  const [local, school, home] = ["http://127.0.0.1:8080/", "http://192.168.1.5:8080", "http://10.0.0.7:8080"];
+  const shown = (current: string[]) => invitationOf(projectorLink(local, `${school}/`, ""), current).address;
+  assert.equal(shown([home, school]), `${school}/`);
+  assert.equal(shown([home]), `${home}/`);
+  assert.equal(shown([]), "");
+  assert.equal(shown([local]), "");
 });
 
 test("the projector takes no close-ups of a small board, where they would only crop the pictures", () => {

@@ -31,7 +31,7 @@ export interface Features {
   about: { prepareAbout(settings: Settings): Promise<(beforeTile: boolean) => Promise<boolean>> };
   account: {
     open(page: AccountPage, hash: string): Promise<void>;
-    gate(session: { hold(): void; connect(): void }, account: { open(): void }): Promise<void>;
+    gate(session: { hold(): void; connect(): void }, account: { open(hash?: string): void }): Promise<void>;
   };
   action: { Action: new (page: PageParts) => ActionHandle };
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };

@@ -2,6 +2,8 @@
 
 import { element, t, url } from "../../app.js";
 import { deleteBoard } from "../../page/base/stored.ts";
+import type { SignInOptions } from "../../protocol/api.gen.ts";
+import { cardField } from "./card-code.ts";
 
 /** The gate asks again after one to two times this long, in case the host has opened the board. */
 const RECHECK_MS = 10_000;
@@ -10,7 +12,9 @@ let checks = 0; // answers to earlier checks are ignored
 let checking = false;
 
 /** Shows the gate if the board refuses this visitor. It then holds the session, and its button opens the dialog. */
-export async function checkGate(session: { hold(): void; connect(): void }, account: { open(): void }): Promise<void> {
+export async function checkGate(
+  session: { hold(): void; connect(): void }, account: { open(hash?: string): void },
+): Promise<void> {
   if (checking) return; // the page calls this whenever it shows its state
   const check = ++checks;
   checking = true;
@@ -24,8 +28,14 @@ export async function checkGate(session: { hold(): void; connect(): void }, acco
   element("gate-text", HTMLElement).textContent = t("gate.text");
   setShown(true);
   const button = element("gate-sign-in", HTMLButtonElement);
-  button.onclick = () => account.open();
+  button.onclick = () => {
+    const input = document.querySelector<HTMLInputElement>("#gate-code");
+    const typed = input?.value.trim() ?? "";
+    if (input) input.value = ""; // others may use this browser
+    account.open(typed && `#${new URLSearchParams({ typed })}`);
+  };
   button.focus();
+  addCodeField(button).catch(() => {}); // the dialog has the field too
   if (await opensAgain(check)) {
     hideGate();
     session.connect();
@@ -40,6 +50,22 @@ async function opensAgain(check: number): Promise<boolean> {
     if (check !== checks) return false;
     if (config?.ok) return true;
   }
+}
+
+/** Puts a field for a card's code or the room code above the gate's button, if guests need one of them. */
+async function addCodeField(button: HTMLButtonElement): Promise<void> {
+  const { auth, room, invites_only }: SignInOptions = await (await fetch(url("sign-in"))).json();
+  const needsCard = auth === "invite" || invites_only === true;
+  if (document.getElementById("gate-code") !== null || !(needsCard || room)) return;
+  const { input, row } = cardField("gate-code", t(needsCard ? "account.invite" : "gate.anyCode"));
+  if (!needsCard) input.placeholder = "";
+  input.addEventListener("keydown", (e) => {
+    if (e.key !== "Enter" || e.isComposing) return;
+    e.preventDefault(); // the key must not also reach the dialog
+    button.click();
+  });
+  button.before(row);
+  if (document.activeElement === button) input.focus();
 }
 
 /** Somebody has signed in or out. The caller connects the session, which finds out whether they may see the board. */

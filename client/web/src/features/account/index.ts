@@ -6,6 +6,9 @@ import type { AccountPage, Change } from "../../page/features.ts";
 import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { noteLink, postAsNewcomer } from "./captcha.ts";
+import {
+  CARD_CODE_LENGTH, cardField, isWrittenAsCardCode, lettersOf, mayBeCardCode, ROOM_CODE_LENGTH, sendCard,
+} from "./card-code.ts";
 import { goToDestination, restoreDestination, saveDestination } from "./destination.ts";
 import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
@@ -36,8 +39,10 @@ export async function open(page: AccountPage, hash: string): Promise<void> {
   const steps = new Steps({ ...page, changed }, state);
   const link = new URLSearchParams(hash.slice(1));
   const [invite, room, name, failure] = ["invite", "room", "name", "sign-in"].map((key) => link.get(key) ?? undefined);
+  const typed = link.get("typed"); // at the gate of a private board
   try {
-    if (invite !== undefined) await steps.followInvite(/^[\w-]*/.exec(invite)![0]); // chat programs add punctuation to links
+    if (typed !== null) await steps.followTyped(typed);
+    else if (invite !== undefined) await steps.followInvite(/^[\w-]*/.exec(invite)![0]); // chat programs add punctuation to links
     else if (room !== undefined) await steps.enterRoom(room);
     else if (name !== undefined && state.auth === "accounts") steps.nameAccount(name);
     else steps.start();
@@ -53,7 +58,8 @@ const nameField = (value = "", label = t("account.name")) => field("name", label
 
 function roomField(needed: boolean): HTMLElement {
   const { input, row } = field("room-code", t("account.room"), { value: roomCode(), autocapitalize: "characters" });
-  input.addEventListener("input", () => setRoomCode(input.value));
+  // A card's code must not stay in the storage of a shared computer.
+  input.addEventListener("input", () => setRoomCode(lettersOf(input.value).length < CARD_CODE_LENGTH ? input.value : ""));
   row.hidden = !needed;
   return row;
 }
@@ -75,9 +81,9 @@ class Steps {
   start(): void {
     const { auth, user, anonymous, invites_only } = this.#state;
     if (user !== "" && !anonymous) this.#signedIn();
-    else if (auth === "open" && user === "" && invites_only) this.#pasteInvite();
+    else if (auth === "open" && user === "" && invites_only) this.#typeCard();
     else if (auth === "open") this.#chooseName();
-    else if (auth === "invite") this.#pasteInvite();
+    else if (auth === "invite") this.#typeCard();
     else if (auth === "accounts") this.#chooseProvider();
     else show({ text: t("account.elsewhere"), parts: [], actions: [this.#elsewhere()] });
   }
@@ -104,12 +110,21 @@ class Steps {
     const name = nameField(current, t(outside ? "account.nameOptional" : "account.name"));
     const text = t(outside ? (room ? "account.byRoom" : "account.byCaptcha") : keep_names ? "account.chooseOwn" : "account.choose");
     const advice = keep_names === true && appAdvice(t("account.appKeepsName"));
+    const roomRow = roomField(outside && room);
+    const submit = async () => {
+      const code = roomRow.querySelector("input")!.value;
+      if (lettersOf(code).length >= CARD_CODE_LENGTH) return this.#useCard(code);
+      if (await this.#tryAsCard(name.value())) return;
+      return outside ? this.#enterAs(name.value()) : this.#takeName(name.value());
+    };
     show({
       ...(!outside && { title: t("account.chooseTitle"), submitLabel: t("account.useName") }),
       text: anonymous && keep_names ? `${text} ${t("account.keepTiles")}` : text,
-      parts: outside ? [roomField(room), name.row, advice] : [name.row, roomField(false), advice, this.#ownAccount()],
+      parts: outside
+        ? [roomRow, name.row, advice, this.#cardButton()]
+        : [name.row, roomRow, advice, this.#cardButton(), this.#ownAccount()],
       actions: [current !== "" && this.#signOut()],
-      submit: () => (outside ? this.#enterAs(name.value()) : this.#takeName(name.value())),
+      submit,
     });
   }
 
@@ -134,10 +149,48 @@ class Steps {
     await this.#send(`../login/${encodeURIComponent(name)}%20`, {}, change); // the server drops the space, which keeps ".." a name
   }
 
-  #pasteInvite(): void {
-    const invite = field("invite", t("account.invite"));
-    const submit = async () => (invite.value() === "" ? showError(t("account.inviteMissing")) : this.#useInvite(invite.value()));
-    show({ text: t("account.byInvite"), parts: [invite.row], submit });
+  /** Asks for a card's code or an invite's link. If cards are only one way in, Back leads to the others. */
+  #typeCard(typed = ""): void {
+    const { auth, user, invites_only } = this.#state;
+    const isOnlyWay = auth === "invite" || (auth === "open" && user === "" && invites_only === true);
+    const card = cardField("invite", t("account.invite"), typed);
+    show({
+      text: t(isOnlyWay ? "account.byInvite" : "account.byCard"),
+      parts: [card.row],
+      submit: () => this.#useCard(card.value()),
+      ...(!isOnlyWay && { back: () => this.start() }),
+    });
+  }
+
+  #cardButton(): HTMLElement {
+    return h("div", { class: "own-account" }, button("have-card", t("account.haveCard"), async () => this.#typeCard()));
+  }
+
+  #useCard(typed: string): Promise<void> {
+    return sendCard(typed, (invite) => this.#useInvite(invite));
+  }
+
+  /** Signs in by a code that was typed as a name, where everybody would read it. Reports whether it was a code. */
+  async #tryAsCard(name: string): Promise<boolean> {
+    if (!mayBeCardCode(name)) return false;
+    try {
+      await this.#useCard(name);
+      return true;
+    } catch (err) {
+      if (refusedAs(err, "card_code") && !isWrittenAsCardCode(name)) return false;
+      throw err;
+    }
+  }
+
+  /** Acts on a code that was typed outside the dialog. The dialog opens only to correct it, or to ask for more. */
+  async followTyped(typed: string): Promise<void> {
+    if (this.#state.room && lettersOf(typed).length === ROOM_CODE_LENGTH) return this.enterRoom(typed);
+    try {
+      await this.#useCard(typed);
+    } catch (err) {
+      this.#typeCard(typed);
+      showError(errorWords(err));
+    }
   }
 
   /** On an open board, the cookie may be the only proof of a name. So a link replaces it only after the player agrees. */
@@ -166,10 +219,12 @@ class Steps {
   }
 
   #chooseProvider(): void {
-    if (window.top !== window) return show({ text: t("account.byTab"), parts: [], submit: async () => this.#signInByTab() });
+    if (window.top !== window) {
+      return show({ text: t("account.byTab"), parts: [this.#cardButton()], submit: async () => this.#signInByTab() });
+    }
     const links = (this.#state.accounts ?? []).map(({ id, title }) =>
       h("a", { class: "primary", href: url(`accounts/${id}`).href, click: saveDestination }, t("account.with", { provider: title })));
-    show({ text: t("account.byAccount"), parts: [appAdvice(t("account.appRefused")), ...links] });
+    show({ text: t("account.byAccount"), parts: [appAdvice(t("account.appRefused")), ...links, this.#cardButton()] });
   }
 
   /** Does not wait for the tab, so that the button can open another one. */

@@ -1,50 +1,124 @@
-// The guests' cards: making, listing and printing them.
+// The guests' cards: making, listing, printing and replacing them. A card is an invite on paper.
 
-import { h, t } from "../../app.js";
+import { h, numberText, spoken, t } from "../../app.js";
 import { searchForm } from "../../page/base/typed.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
+import { addressText } from "../stream/invitation.ts";
 import type { Desk } from "./desk.ts";
 import { guestListForm } from "./guest-list.ts";
 import { needsInvites } from "./joining.ts";
-import { inviteName, linkButton, networkChoice, printCards, revokeButton, showPersonalLink } from "./links.ts";
-import { field, hint, item, list, numberInput, type Child } from "./widgets.ts";
+import {
+  inviteName, localWarning, networkChoice, printCards, revokeButton, shareable, showPersonalLink,
+} from "./links.ts";
+import { field, hint, item, keyed, list, numberInput, question, row, stack, type Child } from "./widgets.ts";
 
 /** The server creates at most this many invites at once. */
 const INVITES_MAX = 250;
-/** Longer lists of invites are cut off; the search field finds the rest. */
+/** A longer list of cards gets a search field. */
+const UNSEARCHED_MAX = 8;
+/** A longer list is cut off; the search field finds the rest. */
 const LISTED_MAX = 50;
 
 /** Loads the invites, and shows everything about cards. */
 export function cardsView(desk: Desk): Child[] {
-  return [desk.load<Invite[]>("invites?claims=false", (all) => invites(desk, all))];
+  return [desk.load<Invite[]>("invites?claims=false", (invites) => overview(desk, cardsAmong(invites)))];
 }
 
-function invites(desk: Desk, all: Invite[]): Child[] {
-  const valid = all.filter((i) => (i.state === "open" || i.state === "used") && !i.role).reverse();
-  const unused = valid.filter((i) => i.state === "open");
-  const count = numberInput(1, 1, INVITES_MAX);
-  const create = async () => {
-    const made = await desk.server.send<Invite[]>("POST", "invites", { count: count.valueAsNumber });
-    desk.changed();
-    if (made.length === 1) showPersonalLink(desk, made[0]!);
-    else desk.showNotice("good", t("desk.did.invite", { target: made.length }), desk.button(t("desk.print"), () => printCards(desk, made)));
-  };
+/** Returns the guests' valid invites, sorted by name. Those without a name come last. */
+function cardsAmong(invites: readonly Invite[]): Invite[] {
+  const { compare } = new Intl.Collator(spoken(), { numeric: true });
+  const cards = invites.filter(({ state, role }) => (state === "open" || state === "used") && !role);
+  return cards.sort((a, b) => Number(!a.name) - Number(!b.name) || compare(inviteName(a), inviteName(b)));
+}
+
+function overview(desk: Desk, cards: readonly Invite[]): Child[] {
+  const blankButton = desk.button(`${t("desk.cards.blank")}…`, () => askForBlankCards(desk), "small");
+  if (cards.length === 0) return [guestListForm(desk), blankButton];
+  const used = cards.filter(({ state }) => state === "used").length;
+  return [
+    h("strong", {}, t("desk.cards.count", { all: numberText(cards.length), used: numberText(used) })),
+    printButtons(desk, cards),
+    ...todaysAddress(desk),
+    namesToAdd(desk),
+    ...cardList(desk, cards),
+    blankButton,
+  ];
+}
+
+function printButtons(desk: Desk, cards: readonly Invite[]): HTMLElement {
+  const all = cards.filter(({ link }) => link);
+  const unused = all.filter(({ state }) => state === "open");
+  const printAll = desk.button(t("desk.cards.printAll", { n: all.length }), () => printCards(desk, all), "main");
+  const printUnused = desk.button(t("desk.printUnused", { n: unused.length }), () => printCards(desk, unused));
+  return row(all.length > 0 ? printAll : "", unused.length > 0 && unused.length < all.length ? printUnused : "");
+}
+
+/** Says where guests type their code. It may differ from the address on their cards. */
+function todaysAddress(desk: Desk): Child[] {
+  const sentence = () => hint(t("desk.cards.today"), " ", h("strong", {}, addressText(shareable(desk))));
+  const address = keyed(stack(), () => shareable(desk), () => [localWarning(shareable(desk)) || sentence()]);
+  address.update();
+  // On other boards, the link for all guests has this choice.
+  return [address.element, ...(needsInvites(desk) ? networkChoice(desk, address.update) : [])];
+}
+
+/** A button that gives way to the form for pasting names. */
+function namesToAdd(desk: Desk): HTMLElement {
+  const holder = stack(desk.button(t("desk.cards.add"), () => {
+    holder.replaceChildren(guestListForm(desk));
+    holder.querySelector("textarea")?.focus();
+  }));
+  return holder;
+}
+
+function cardList(desk: Desk, cards: readonly Invite[]): Child[] {
   const items = list([]);
-  const more = hint(t("desk.moreInvites", { n: LISTED_MAX }));
+  const remark = hint();
   const filter = () => {
-    const found = valid.filter((i) => searchForm(inviteName(i)).includes(searchForm(search.value)));
-    items.replaceChildren(...found.slice(0, LISTED_MAX).map((i) => item(inviteName(i), [], linkButton(desk, i), revokeButton(desk, i))));
-    more.hidden = found.length <= LISTED_MAX;
+    const found = cards.filter((card) => searchForm(inviteName(card)).includes(searchForm(search.value)));
+    items.replaceChildren(...found.slice(0, LISTED_MAX).map((card) => cardItem(desk, card)));
+    remark.textContent = found.length === 0 ? t("desk.cards.notFound") : t("desk.moreInvites", { n: LISTED_MAX });
+    remark.hidden = found.length > 0 && found.length <= LISTED_MAX;
   };
   const search = h("input", { type: "search", input: filter });
   filter();
-  return [
-    guestListForm(desk),
-    h("form", { class: "desk-inline" }, field(t("desk.inviteCount"), count), desk.submit(t("desk.create"), create)),
-    ...(needsInvites(desk) ? networkChoice(desk) : []), // such a board has no link for all guests
-    unused.length > 0 ? desk.button(t("desk.printUnused", { n: unused.length }), () => printCards(desk, unused)) : "",
-    valid.length > 0 ? field(t("desk.search"), search) : "",
-    items,
-    more,
-  ];
+  return [cards.length > UNSEARCHED_MAX ? field(t("desk.search"), search) : "", items, remark];
+}
+
+function cardItem(desk: Desk, card: Invite): HTMLElement {
+  const state = t(card.state === "used" ? "desk.cards.used" : "desk.cards.unused");
+  const show = desk.button(t("desk.cards.show"), () => showPersonalLink(desk, card, revokeButton(desk, card)));
+  const replace = desk.button(`${t("desk.cards.replace")}…`, () => confirmReplace(desk, card));
+  if (!card.link) return item(inviteName(card), [t("desk.cards.hidden")], replace);
+  return item(inviteName(card), [state], show, card.name ? replace : revokeButton(desk, card));
+}
+
+/** Ends a lost card, and prints the guest's new one. */
+function confirmReplace(desk: Desk, lost: Invite): void {
+  const user = inviteName(lost);
+  const run = async () => {
+    const card = await desk.server.send<Invite>("POST", "people/link", { user });
+    showPersonalLink(desk, card); // first, so that another try after a failed print does not replace the card again
+    await printCards(desk, [card]);
+  };
+  desk.openStep({
+    title: question(t("desk.cards.replaceTitle", { user })),
+    body: [h("p", {}, t("desk.cards.replaceEffect", { user }))],
+    action: { label: t("desk.cards.replaceAndPrint"), run },
+  });
+}
+
+function askForBlankCards(desk: Desk): void {
+  const count = numberInput(1, 1, INVITES_MAX);
+  const run = async () => {
+    const made = await desk.server.send<Invite[]>("POST", "invites", { count: count.valueAsNumber });
+    if (made.length === 1) return showPersonalLink(desk, made[0]!);
+    const print = desk.button(t("desk.print"), () => printCards(desk, made));
+    desk.showNotice("good", t("desk.did.invite", { target: made.length }), print);
+  };
+  desk.openStep({
+    title: t("desk.cards.blank"),
+    body: [h("p", {}, t("desk.cards.blankEffect")), field(t("desk.inviteCount"), count)],
+    action: { label: t("desk.create"), run },
+  });
 }

@@ -5,7 +5,7 @@ import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { loadLogo } from "../about/attachments.ts";
 import { qrCode } from "../share/qr.ts";
-import { isLocal, projectorLink } from "../stream/invitation.ts";
+import { addressText, isLocal, projectorLink } from "../stream/invitation.ts";
 import type { Desk } from "./desk.ts";
 import { projectorNamesForm } from "./projector.ts";
 import { messageOf, retryOn } from "./server.ts";
@@ -111,9 +111,27 @@ export function revokeButton(desk: Desk, invite: Invite): HTMLElement {
   return desk.confirmButton(t("desk.revoke"), t("desk.revokeTitle", { user }), t("desk.revokeEffect", { user }), "invites/revoke", { invites: [invite.id] });
 }
 
-export function showPersonalLink(desk: Desk, invite: Invite): void {
-  const body = [hint(t("desk.personal")), ...linkView(desk, shareable(desk, invite.link))];
-  desk.openStep({ title: inviteName(invite), body, closeLabel: t("desk.finished") });
+/** Shows somebody's link. If it has a card, it also shows the code, and offers to print. extra goes below. */
+export function showPersonalLink(desk: Desk, invite: Invite, extra: Child = ""): void {
+  const link = linkView(desk, shareable(desk, invite.link));
+  const { code } = invite;
+  const body = code === undefined ? [hint(t("desk.personal")), ...link] : [
+    h("p", { class: "desk-code" }, code),
+    hint(t("desk.cards.secret")),
+    desk.button(t("desk.cards.print"), () => printCards(desk, [invite]), "main"),
+    ...link,
+  ];
+  desk.openStep({ title: inviteName(invite), body: [...body, extra], closeLabel: t("desk.finished") });
+}
+
+/** Tells a guest on paper how to get in without a camera, or after the board has got another address. */
+function typingAdvice(link: string, code: string | undefined): Child[] {
+  if (code === undefined) return [h("small", {}, link)]; // an older node has answered
+  return [
+    h("p", {}, t("desk.cards.open"), h("strong", { class: "desk-card-address" }, addressText(link))),
+    h("p", {}, t("desk.cards.type"), h("code", {}, code)),
+    h("small", {}, t("desk.cards.moved")),
+  ];
 }
 
 /** Opens the browser's print dialog with one card for each invite. */
@@ -122,10 +140,10 @@ export async function printCards(desk: Desk, invites: readonly Invite[]): Promis
   const { title = "" } = desk.settings;
   const logo = await loadLogo(desk.settings.logo_id);
   for (const invite of invites) {
-    const heading = [logo ? logo.cloneNode() : "", title && h("strong", {}, title), h("p", {}, t("desk.scan"))];
-    const link = shareable(desk, invite.link); // also as text, for a computer without a camera
-    const name = h("p", {}, wholeName(invite) || invite.id.slice(0, 4));
-    cards.append(h("div", {}, ...heading, await drawCode(link), name, h("small", {}, link)));
+    const heading = [logo ? logo.cloneNode() : "", title && h("p", {}, title), h("h2", {}, inviteName(invite))];
+    const link = shareable(desk, invite.link);
+    const scan = [h("p", {}, t("desk.scan")), await drawCode(link)];
+    cards.append(h("div", {}, ...heading, ...scan, ...typingAdvice(link, invite.code)));
   }
   // The cards stay in the page, because phones print long after print() has returned.
   document.getElementById("desk-cards")?.remove();

@@ -19,16 +19,25 @@ export function projectorLink(base: string, join: string, code: string): string 
   return new URL(`?view=stream${choices && `#${choices}`}`, base).href;
 }
 
+/** Returns an address as people type it. Browsers add the scheme. */
+export function addressText(address: string): string {
+  const { host, pathname } = new URL(address);
+  return host + pathname.replace(/\/$/, "");
+}
+
 /**
  * Returns the page's address for guests, or "" if only this machine can reach it, and the room code to show, or "".
- * `href` is the projector's link, and `announced` the address that the node gives.
+ * `href` is the projector's link. `current` has the node's addresses at the moment, if the node has told them.
  */
-export function invitationOf(href: string, announced: string): { address: string; code: string } {
+export function invitationOf(href: string, current?: readonly string[]): { address: string; code: string } {
   const choices = new URLSearchParams(new URL(href).hash.slice(1));
   const [join, code] = [choices.get("join") ?? "", choices.get("code") ?? ""];
   // A link must not make a public board advertise another site.
   const mayJoin = !hasName(href) && isWebAddress(join);
-  const found = [...(mayJoin ? [join] : []), href, announced].find((address) => !isLocal(address));
-  const address = found === undefined ? "" : new URL(found).origin + new URL(found).pathname;
+  // The machine may have changed its network since the host chose that address.
+  const isCurrent = (address: string) => current?.some((now) => addressText(now) === addressText(address)) ?? true;
+  const chosen = mayJoin && isCurrent(join) ? [join] : [];
+  const found = [...chosen, href, ...(current ?? [])].find((address) => !isLocal(address));
+  const address = found === undefined ? "" : new URL(found).origin + new URL(found).pathname.replace(/\/?$/, "/");
   return { address, code: /^[A-Z\d]{4}-[A-Z\d]{4}$/.test(code) ? code : "" };
 }

@@ -4,11 +4,11 @@ import { element, h, leftWords, numberText, setText, spoken, t, translate, url }
 import { clockText } from "../../engine/cooldown.ts";
 import { dateLocale } from "../../page/base/time.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
-import type { Config } from "../../protocol/api.gen.ts";
+import type { SignInOptions } from "../../protocol/api.gen.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
 import { countWinners, listedStepsOf } from "../rankings/winners.ts";
 import { qrCode } from "../share/qr.ts";
-import { invitationOf } from "./invitation.ts";
+import { addressText, invitationOf, isLocal } from "./invitation.ts";
 
 /** How often the sidebar fetches the rankings and the sign-in mode. After a failure, it keeps the old data. */
 const REFRESH_MS = 10_000;
@@ -64,23 +64,23 @@ export class Sidebar {
   }
 
   async #invite(): Promise<void> {
-    const { auth, room, invites_only }: Config = await (await fetchOK(url("config"))).json();
-    // The address of the link preview respects --public-url.
-    const announced = document.querySelector<HTMLMetaElement>('meta[property="og:image"]')?.content.replace(/api\/v1\/.*/, "");
-    const { address, code } = invitationOf(location.href, announced ?? location.href);
+    // Only a page on the node's own machine has to ask for the address. Others read the config, which caches keep.
+    const response = await fetchOK(url(isLocal(location.href) ? "sign-in" : "config"));
+    const { auth, room, invites_only, addresses }: SignInOptions = await response.json();
+    const { address, code } = invitationOf(location.href, addresses);
     const line = (key: string, value = "") => h("p", {}, h("span", { "data-t": key }), value && h("strong", {}, value));
-    const byInvite = auth === "invite" || invites_only;
-    if (byInvite || address === "") {
-      this.#words.replaceChildren(line(byInvite ? "stream.byInvite" : "stream.local"));
+    if (address === "") {
+      this.#words.replaceChildren(line("stream.local"));
       this.#qr.replaceChildren();
       this.#drawn = "";
       return translate(this.#words);
     }
-    this.#words.replaceChildren(
-      line("stream.join", address.replace(/^https?:\/\/|\/$/g, "")),
-      room ? line(code ? "stream.code" : "stream.askCode", code) : "");
+    const byCard = auth === "invite" || invites_only;
+    const roomLine = room ? line(code ? "stream.code" : "stream.askCode", code) : "";
+    this.#words.replaceChildren(line("stream.join", addressText(address)), byCard ? line("stream.byInvite") : roomLine);
     translate(this.#words);
-    const link = room && code ? `${address}#room=${code.replace("-", "")}` : address;
+    const roomLink = room && code ? `${address}#room=${code.replace("-", "")}` : address;
+    const link = byCard ? `${address}#sign-in=` : roomLink; // that fragment opens the field for the card's code
     if (link === this.#drawn) return;
     this.#qr.replaceChildren(await qrCode(link, t("stream.qr")));
     this.#drawn = link;
