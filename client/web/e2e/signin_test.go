@@ -19,6 +19,13 @@ func TestNamesInChromium(t *testing.T) {
 	runScript(t, s, "names.test.mjs", t.ArtifactDir(), "PLACED_HOST_LINK_FILE="+filepath.Join(s.data, "host-link"))
 }
 
+// TestCardCodes fails if a pupil cannot type the code on their card, or the teacher cannot print or replace the card.
+func TestCardCodes(t *testing.T) {
+	t.Parallel()
+	owner, edge := startOwnerAndEdge(t)
+	runScript(t, owner, "card-codes.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
+}
+
 // TestAccountsInChromium runs accounts.test.mjs. The provider "oidc" works, and "oauth2" answers nonsense.
 func TestAccountsInChromium(t *testing.T) {
 	t.Parallel()

@@ -271,6 +271,8 @@ export type SignInOptions = {
     readonly keep_names?: boolean;
     /** @description Where people sign in with jwt and proxy. */
     readonly sign_in_url?: string;
+    /** @description Where guests reach the page at the moment, the most likely address first. A projector shows it. Only for a request to localhost, and without a public URL only for one from the node's own machine. */
+    readonly addresses?: readonly string[];
 };
 export type ListText = {
     readonly text: string;
@@ -532,6 +534,8 @@ export type Invite = {
     readonly state: "open" | "used" | "expired" | "revoked";
     /** @description Secret. Anybody who has it can sign in as this person. */
     readonly link?: string;
+    /** @description The code of the card, such as K7PQ-M2XD-9HWA. It is as secret as the link, and comes only with it. Only invites without a role have one. */
+    readonly code?: string;
 };
 export type Ban = {
     readonly user: UserName;
@@ -1332,4 +1336,4 @@ export type Problem = {
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };
-export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "browser_banned" | "busy" | "captcha" | "captcha_unavailable" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_blocked" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
+export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "browser_banned" | "busy" | "captcha" | "captcha_unavailable" | "card_code" | "card_staff" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_blocked" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";

@@ -1,0 +1,159 @@
+// Pupils type the codes on their cards, and the teacher prints and replaces cards. Run by signin_test.go.
+
+import assert from "node:assert/strict";
+import { checkDialog, signedInAs, submit, waitDialogText } from "./account.mjs";
+import { checkDesk, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import {
+  adminApi, assertAccessible, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, until,
+} from "./harness.mjs";
+
+const SHORT_PHONE = { ...PHONE, viewport: { width: 390, height: 664 } };
+/** Pupils come through an edge, which has not made their cards. */
+const PUPIL = { ...SHORT_PHONE, url: process.env.PLACED_EDGE_URL };
+const NAMES = ["Ann", "Ben", "Cleo", "Dev", "Eli", "Fay", "Gus", "Ida", "Maximiliane Schwarzenberger"];
+const codes = {};
+let pupil;
+let teacher;
+
+/** Gives the next pupil a browser that has never seen the board. */
+async function nextPupil() {
+  await pupil?.context().close();
+  pupil = await open(PUPIL, "");
+}
+
+async function openDialog() {
+  await nextPupil();
+  await pupil.tap("#account");
+}
+
+/** Presses a button, and returns the name and the code on each card that it prints. */
+async function printedBy(label) {
+  await teacher.evaluate(() => {
+    window.printed_ = false;
+    window.print = () => (window.printed_ = true);
+  });
+  await press(teacher, label);
+  await teacher.waitForFunction(() => window.printed_);
+  const read = (cards) => cards.map((card) => ["h2", "code"].map((tag) => card.querySelector(tag).textContent));
+  return teacher.locator("#desk-cards > div").evaluateAll(read);
+}
+
+check("on an open board, a code works under its button, and is never taken for a name", async () => {
+  teacher = await openWithRole(SHORT_PHONE, "Tess", "host");
+  await settings({ title: "Class 7b" });
+  for (const card of await adminApi("invites", "POST", { names: NAMES.toReversed() })) codes[card.name] = card.code;
+  const isKnownAtEdge = async () => {
+    const init = { method: "POST", headers: { "Content-Type": "application/json" } };
+    const link = (await adminApi("invites", "GET")).find(({ name }) => name === "Ann").link;
+    return (await fetch(`${PUPIL.url}/api/v1/invite`, { ...init, body: JSON.stringify({ invite: link }) })).ok;
+  };
+  await until(isKnownAtEdge, "the cards at the edge");
+
+  await openDialog();
+  await checkDialog(pupil, "card-offered");
+  await pupil.tap("#have-card");
+  await submit(pupil, "#invite", codes.Ann.toLowerCase().replaceAll("-", " "));
+  await signedInAs(pupil, "Ann");
+
+  await openDialog();
+  await submit(pupil, "#name", "AAAA-BBBB-CCCC");
+  await waitDialogText(pupil, "No card has this code");
+  await submit(pupil, "#name", codes.Ben);
+  await signedInAs(pupil, "Ben");
+
+  await openDialog();
+  await submit(pupil, "#name", "Anna Beth Lane"); // twelve letters that a code may have
+  await signedInAs(pupil, "Anna Beth Lane");
+  ignoreFaults(/status of 403/);
+});
+
+check("the field for the room code takes a card's code, and does not store it", async () => {
+  await adminApi("room", "POST", { on: true });
+  await until(async () => (await (await fetch(`${PUPIL.url}/api/v1/sign-in`)).json()).room, "the room code");
+  await openDialog();
+  await submit(pupil, "#room-code", codes.Cleo);
+  await signedInAs(pupil, "Cleo");
+  assert.equal(await pupil.evaluate(() => sessionStorage.getItem("placed.room")), "");
+});
+
+check("the teacher prints used cards again, and replaces a lost one", async () => {
+  await settings({ invites_only: true });
+  await tab(teacher, "people");
+  await section(teacher, "Who may join");
+  await waitVisible(teacher, "Cards: 9 · used: 3");
+  await checkDesk(teacher, "cards");
+  assert.deepEqual(await printedBy("Print all (9)"), NAMES.map((name) => [name, codes[name]]));
+  await teacher.pdf({ path: `${process.env.PLACED_ARTIFACTS}/cards.pdf`, format: "A4" });
+  assert.deepEqual((await printedBy("Print unused (6)")).map(([name]) => name), NAMES.slice(3));
+
+  await press(teacher, "Show", entry(teacher, "Ben"));
+  await checkDesk(teacher, "card");
+  assert.deepEqual(await printedBy("Print this card"), [["Ben", codes.Ben]]);
+  await press(teacher, "Done");
+
+  await teacher.getByLabel("Find a guest").fill("nobody");
+  await waitVisible(teacher, "No card has that name.");
+  await teacher.getByLabel("Find a guest").fill("cle");
+  assert.ok(await teacher.getByText("No card has that name.").isHidden());
+  await press(teacher, "Replace…", entry(teacher, "Cleo"));
+  await checkDesk(teacher, "card-replace");
+  const [[name, code], ...others] = await printedBy("Replace and print");
+  assert.deepEqual([name, others], ["Cleo", []]);
+  [codes.lost, codes.Cleo] = [codes.Cleo, code];
+  await pupil.waitForSelector('#account[data-user=""]');
+  ignoreFaults(/status of 401|WebSocket/);
+});
+
+check("each wrong code gets its own plain message", async () => {
+  await adminApi("moderators", "POST", { name: "Dev", role: "moderator", existing: true });
+  await openDialog();
+  await checkDialog(pupil, "card-code");
+  for (const [typed, words] of [
+    [codes.Eli.slice(0, 9), "has 12 letters and digits"],
+    ["O000-1111-IIII", "never I, O, 0 or 1"],
+    ["AAAA-BBBB-CCCC", "No card has this code"],
+    [codes.lost, "This card no longer works"],
+    [codes.Dev, "Moderators and hosts cannot sign in with a code"],
+  ]) {
+    await submit(pupil, "#invite", typed);
+    await waitDialogText(pupil, words);
+  }
+  await submit(pupil, "#invite", codes.Cleo);
+  await signedInAs(pupil, "Cleo");
+  ignoreFaults(/status of 403/);
+});
+
+check("the gate of a private board has the field, and the projector shows the address", async () => {
+  await settings({ private: true });
+  await pupil.context().clearCookies();
+  await pupil.reload();
+  await pupil.fill("#gate-code", "AAAA-BBBB-CCCC");
+  await assertAccessible(pupil, "the gate");
+  await shot(pupil, "card-gate");
+  await pupil.keyboard.press("Enter");
+  await waitDialogText(pupil, "No card has this code");
+  assert.equal(await pupil.inputValue("#invite"), "AAAA-BBBB-CCCC", "the pupil can correct it");
+  await pupil.tap("#account-cancel");
+  const fullWidth = codes.Eli.replace(/./g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 0xfee0));
+  await pupil.fill("#gate-code", fullWidth);
+  await pupil.tap("#gate-sign-in");
+  await signedInAs(pupil, "Eli");
+
+  let addresses = ["http://192.0.2.7:8080"];
+  const projector = await teacher.context().newPage();
+  await projector.setViewportSize(DESKTOP.viewport);
+  await projector.clock.install();
+  await projector.route("**/api/v1/sign-in", async (route) => {
+    await route.fulfill({ json: { ...(await (await route.fetch()).json()), addresses } });
+  });
+  await projector.goto(new URL("/?view=stream#join=http://192.0.2.7:8080/", teacher.url()).href);
+  await waitVisible(projector, "192.0.2.7:8080", "#stream");
+  await waitVisible(projector, "the code on your card", "#stream");
+  await projector.waitForSelector("#stream-qr canvas");
+  await shot(projector, "card-projector");
+  addresses = ["http://198.51.100.4:8080"]; // the laptop is in another Wi-Fi
+  await projector.clock.fastForward(10_000);
+  await waitVisible(projector, "198.51.100.4:8080", "#stream");
+  await projector.close();
+  ignoreFaults(/status of (401|403)|WebSocket/);
+});
