@@ -1,0 +1,142 @@
+// Package pasted reads the lists that people copy from documents, chats and spreadsheets. It removes numbers, bullets
+// and quotes, and splits rows into cells. Lists of guests and lists of blocked words both use it. Begin with Lines.
+package pasted
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/placed-board/placed/internal/textfile"
+)
+
+// Line is a line that is not blank.
+type Line struct {
+	Number int    // counted from 1, with the blank lines
+	Marker string // the number or bullet that stood before Text, with its spaces
+	Text   string // it keeps the tabs at its start, so that a table keeps its columns
+}
+
+var (
+	// lineBreaks turns those of all systems and of word processors into "\n".
+	lineBreaks = strings.NewReplacer(
+		"\r\n", "\n", "\r", "\n", "\v", "\n", "\f", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n",
+	)
+	// marker matches a number or a bullet. Those that a name or a word may begin with need a space after them.
+	marker = regexp.MustCompile(`^(?:(?:\(?\p{Nd}{1,5}[.)]|[a-z]\)|[-*+–—]|\[[ xX]\])(?:\p{Zs}+|(\t))|` +
+		`(?:[(（]?\p{Nd}{1,5}[．）、]|[•◦▪‣⁃·・☐\x{f0b7}\x{f0a7}])\p{Zs}*)`)
+	// tightNumber matches a number that has no space after it, as in "1.Ann".
+	tightNumber = regexp.MustCompile(`^(\d{1,5}[.)])\pL\p{Ll}`)
+	// decoration matches the lines that have no content: Markdown's fences and table rules, and an array's brackets.
+	decoration = regexp.MustCompile("^(```\\w*|\\|[-:| ]*-[-:| ]*\\||\\[|\\])$")
+)
+
+// Lines returns the lines of a text that are not blank. It also reads a JSON array of strings, and a table in Markdown.
+// It returns an error as soon as it has found more than limit lines.
+func Lines(text string, limit int) ([]Line, error) {
+	text = strings.TrimPrefix(text, "\ufeff")
+	var array []string
+	if json.Unmarshal([]byte(text), &array) == nil && len(array) > 0 {
+		text = strings.Join(array, "\n")
+	}
+	var lines []Line
+	number := 0
+	for line := range strings.SplitSeq(lineBreaks.Replace(text), "\n") {
+		number++
+		content := textfile.TrimBlank(line)
+		if content == "" || decoration.MatchString(content) {
+			continue
+		}
+		if len(lines) == limit {
+			return nil, fmt.Errorf("the list has more than %d lines: shorten it", limit)
+		}
+		indent := line[:strings.Index(line, content)]
+		mark, rest := CutMarker(withoutFrame(content))
+		lines = append(lines, Line{number, mark, strings.Repeat("\t", strings.Count(indent, "\t")) + rest})
+	}
+	return lines, nil
+}
+
+// withoutFrame turns the bars of a row in Markdown into tabs, and removes the brackets around quoted items.
+func withoutFrame(line string) string {
+	if len(line) > 2 && strings.HasPrefix(line, "|") && strings.HasSuffix(line, "|") {
+		return strings.ReplaceAll(line[1:len(line)-1], "|", "\t")
+	}
+	if strings.HasPrefix(line, `["`) || strings.HasPrefix(line, "['") || strings.HasPrefix(line, `[ "`) {
+		line = line[1:]
+	}
+	if strings.HasSuffix(line, `"]`) || strings.HasSuffix(line, "']") || strings.HasSuffix(line, `" ]`) {
+		line = line[:len(line)-1]
+	}
+	return line
+}
+
+// CutMarker splits a text into the number or bullet at its start, and the rest. A tab after the marker is in the rest.
+func CutMarker(text string) (mark, rest string) {
+	end := 0
+	if at := marker.FindStringSubmatchIndex(text); at != nil {
+		end = at[1] - (at[3] - at[2])
+	} else if at := tightNumber.FindStringSubmatchIndex(text); at != nil {
+		end = at[3]
+	}
+	return text[:end], text[end:]
+}
+
+// closingQuotes has the marks that may close each opening quotation mark.
+var closingQuotes = map[rune]string{
+	'"': `"`, '\'': "'", '`': "`", '“': "”“", '”': "”", '„': "“”", '‘': "’", '‚': "‘’", '«': "»", '»': "«",
+	'「': "」", '『': "』",
+}
+
+// Unquote removes the blanks around a text, and one pair of quotes if they enclose all of it.
+func Unquote(text string) string {
+	text = textfile.TrimBlank(text)
+	opening, start := utf8.DecodeRuneInString(text)
+	closing, size := utf8.DecodeLastRuneInString(text[start:])
+	if size == 0 || !strings.ContainsRune(closingQuotes[opening], closing) {
+		return text
+	}
+	inner := text[start : len(text)-size]
+	isApostrophe := closing == '\'' || closing == '’'
+	if !isApostrophe && strings.ContainsRune(inner, closing) {
+		return text
+	}
+	return textfile.TrimBlank(inner)
+}
+
+// Cells splits a row at a separator, unquotes the cells, and drops the empty ones at its end. A separator between
+// double quotes is part of the cell, as in CSV. Unlike in CSV, a quote in any other place is an ordinary character.
+func Cells(row, separator string) []string {
+	var cells []string
+	for more := true; more; {
+		cell, rest, isQuoted := cutQuoted(strings.TrimLeft(row, " "))
+		if isQuoted && (rest == "" || strings.HasPrefix(rest, separator)) {
+			row, more = strings.CutPrefix(rest, separator)
+		} else {
+			cell, row, more = strings.Cut(row, separator)
+			cell = Unquote(cell)
+		}
+		cells = append(cells, textfile.TrimBlank(textfile.UnescapeCell(cell)))
+	}
+	for len(cells) > 0 && cells[len(cells)-1] == "" {
+		cells = cells[:len(cells)-1]
+	}
+	return cells
+}
+
+// cutQuoted splits a text into the content of the double quotes at its start, and what follows them after any spaces.
+func cutQuoted(text string) (content, rest string, ok bool) {
+	if !strings.HasPrefix(text, `"`) {
+		return "", "", false
+	}
+	for i := 1; i < len(text); i++ {
+		if strings.HasPrefix(text[i:], `""`) {
+			i++
+		} else if text[i] == '"' {
+			return strings.ReplaceAll(text[1:i], `""`, `"`), strings.TrimLeft(text[i+1:], " "), true
+		}
+	}
+	return "", "", false
+}
