@@ -1438,6 +1438,21 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/ListedGuests"}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/invites/preview:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPreviewGuestList
+      summary: Show the names in a pasted list or table, and every line that is left out
+      description: Nothing changes. A list with more than 250 names or 2,000 lines gets 413.
+      security: [{admin: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PastedGuests"}}
+      responses:
+        "200": {$ref: "#/components/responses/GuestsPreview"}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/blocked-words:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -2684,6 +2699,20 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/ListedGuests"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/invites/preview:
+    post:
+      tags: [desk]
+      operationId: deskPreviewGuestList
+      summary: Show the names in a pasted list or table, and every line that is left out (host)
+      description: Nothing changes. A list with more than 250 names or 2,000 lines gets 413.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PastedGuests"}}
+      responses:
+        "200": {$ref: "#/components/responses/GuestsPreview"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/blocked-words:
     get:
       tags: [desk]
@@ -3546,6 +3575,10 @@ components:
       description: The guests, in the order of the list.
       content:
         application/json: {schema: {type: array, items: {$ref: "#/components/schemas/ListedGuest"}}}
+    GuestsPreview:
+      description: What the list says.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/GuestsPreview"}}
     BlockedWords:
       description: The words, one on each line.
       content:
@@ -3967,6 +4000,47 @@ components:
       additionalProperties: false
       properties:
         text: {type: string}
+    PastedColumn:
+      type: string
+      enum: ["", name, first_name, last_name, word]
+      description: >-
+        What a column holds. An empty string leaves it out. Each column of names is a list of its own.
+        The nth column of first names belongs to the nth column of last names.
+    PastedTable:
+      type: object
+      description: The first five rows of a pasted table, with up to 100 columns. A plain list has no table.
+      required: [rows, columns]
+      additionalProperties: false
+      properties:
+        rows: {type: array, items: {type: array, items: {type: string}}}
+        columns: {type: array, items: {$ref: "#/components/schemas/PastedColumn"}}
+    PastedGuests:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text: {type: string}
+        columns:
+          type: array
+          items: {$ref: "#/components/schemas/PastedColumn"}
+          description: The columns of a table. Without it, the headings decide. If they do not, no column is chosen.
+    GuestsPreview:
+      type: object
+      required: [guests, left_out]
+      additionalProperties: false
+      properties:
+        guests: {type: array, items: {$ref: "#/components/schemas/ListedGuest"}}
+        left_out: {type: array, items: {$ref: "#/components/schemas/LeftOutLine"}}
+        table: {$ref: "#/components/schemas/PastedTable"}
+    LeftOutLine:
+      type: object
+      required: [line, text, reason]
+      additionalProperties: false
+      properties:
+        line: {type: integer}
+        text: {type: string}
+        reason: {type: string, enum: [heading, title, repeated, empty, address, row, invalid]}
+        name: {type: string, description: "A free name for an invite, if the line may be a guest after all."}
     ListedGuest:
       type: object
       required: [listed, name, invited]

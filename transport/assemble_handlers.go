@@ -213,7 +213,6 @@ func (s *Server) assembleAdmin() {
 		Events:             deps.Archive,
 		Attachments:        &attachment.Store{Blobs: deps.Admin},
 		ParsePalette:       deps.ParsePalette,
-		ParseNames:         deps.ParseNames,
 		Blocklist:          s.blocklist,
 		AddDelays:          deps.AddDelays,
 		ConnectedElsewhere: deps.ConnectedElsewhere,

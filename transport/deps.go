@@ -130,8 +130,6 @@ type Deps struct {
 	Backup func() *board.BackupStatus
 	// ParsePalette reads the colours in a file that a host has sent. Without it, such files are refused.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
-	// ParseNames reads a list of guests that a host has pasted. Without it, such lists are refused.
-	ParseNames func(text string) ([]board.Name, error)
 	// LegacyAPI builds the API of 2017.
 	LegacyAPI func(host *LegacyHost) (LegacyAPI, error)
 }

@@ -12,14 +12,6 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// splitNames stands in for the program's parser of lists.
-func splitNames(text string) (list []board.Name, _ error) {
-	for name := range strings.SplitSeq(text, ",") {
-		list = append(list, board.Name(name))
-	}
-	return list, nil
-}
-
 func TestOnlyInvitedGuestsJoin(t *testing.T) {
 	h := startRealNamed(t, "")
 	early := h.join("Early")
@@ -157,6 +149,45 @@ func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
 		if fmt.Sprint(got) != want {
 			t.Errorf("%s: the new guests are %v, want %s", list, got, want)
 		}
+	}
+}
+
+func TestHostChoosesTheColumnsOfAPastedTable(t *testing.T) {
+	h := startRealNamed(t, "")
+	h.invite(`{"names":["Ann"]}`)
+	preview := func(text, more string) response {
+		return h.admin("POST", "/admin/v1/invites/preview", fmt.Sprintf(`{"text":%q%s}`, text, more))
+	}
+	const classes = "7a\t7b\nAnn\tBob\nCy\tdi@example.org"
+	const rows = `"table":{"rows":[["7a","7b"],["Ann","Bob"],["Cy","di@example.org"]],`
+	for _, c := range []struct{ text, more, want string }{
+		{classes, "", `{"guests":[],"left_out":[],` + rows + `"columns":["",""]}}`},
+		{classes, `,"columns":["","name"]`, `{"guests":[{"listed":"Bob","name":"Bob","invited":false}],"left_out":[` +
+			`{"line":1,"text":"7b","reason":"title","name":"7b"},` +
+			`{"line":3,"text":"di@example.org","reason":"address"}],` + rows + `"columns":["","name"]}}`},
+		{"Ann", "", `{"guests":[{"listed":"Ann","name":"Ann","invited":true}],"left_out":[]}`},
+		{"\n\n", "", `{"guests":[],"left_out":[]}`},
+	} {
+		if got := strings.TrimSpace(string(preview(c.text, c.more).body)); got != c.want {
+			t.Errorf("%q%s:\ngot  %s\nwant %s", c.text, c.more, got, c.want)
+		}
+	}
+	wantProblem(t, "an unknown kind", preview(classes, `,"columns":["age"]`), 400, problem.BadRequest)
+	for _, count := range []int{251, 100_000} {
+		wantProblem(t, "too many", preview(strings.Repeat("Ann\n", count), ""), 413, problem.TooLarge)
+	}
+}
+
+// A program that calls the older route cannot see what is left out, so it gets a refusal for what is unclear.
+func TestUnclearListsAreRefused(t *testing.T) {
+	h := startRealNamed(t, "")
+	for text, want := range map[string]string{
+		"Class 7b\nAnn <ann@example.org>\nGuests\nBob": `[{"listed":"Ann","name":"Ann","invited":false},{"listed":"Bob",`,
+		"Ann\nbob@example.org":                         "in place of the mail address",
+		"Ann\tA+\nBob\tC":                              "line 1 has 2 columns",
+		"Class 7b\n\n":                                 "no names",
+	} {
+		wantContain(t, string(h.admin("POST", "/admin/v1/invites/parse", fmt.Sprintf(`{"text":%q}`, text)).body), want)
 	}
 }
 

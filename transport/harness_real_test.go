@@ -29,7 +29,6 @@ func startOn(t testing.TB, n *apptest.Node, change func(*Config), with func(*Dep
 		d.Captchas = n.Captchas
 		d.Past, d.Rankings, d.Archive, d.Workers = n.Past, n.Rankings, n.Archive, n.Workers
 		d.ParsePalette = func([]byte) ([]board.PaletteEntry, error) { return board.DefaultPalette(), nil }
-		d.ParseNames = splitNames
 		d.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
 			legacy := place2017.DefaultConfig()
 			legacy.Key = testKey

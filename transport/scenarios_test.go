@@ -151,6 +151,7 @@ var scenarios = []scenario{
 	{host, "POST /invites", `{"names":["Gus"]}`, 201},
 	{host, "GET /invites", "", 200},
 	{host, "POST /invites/parse", `{"text":"Gus"}`, 200},
+	{host, "POST /invites/preview", `{"text":"Name;Age\nGus;9"}`, 200},
 	{host, "GET /blocked-words", "", 200},
 	{host, "GET /blocked-words/names", "", 200},
 	{host, "POST /people/link", `{"user":"Gus"}`, 200},

@@ -66,7 +66,7 @@ func Parse(text string) (board.Name, error) {
 		return "", board.ErrUserChars
 	}
 	for { // composing can move characters, so that others no longer change how the name looks
-		next := norm.NFC.String(visible(text))
+		next := norm.NFC.String(Visible(text))
 		if next == text {
 			return board.ParseName(text)
 		}
@@ -85,8 +85,8 @@ func Same(a, b board.Name) bool {
 	return canonical(a) == canonical(b)
 }
 
-// visible returns the text without the invisible characters that change nothing, and with plain spaces.
-func visible(text string) string {
+// Visible returns the text without the invisible characters that change nothing, and with plain spaces.
+func Visible(text string) string {
 	var out strings.Builder
 	runes := []rune(text)
 	before := rune(0) // the last character that shows

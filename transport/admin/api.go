@@ -75,8 +75,6 @@ type Deps struct {
 	Drain func()
 	// ParsePalette reads the colours in a file. It is optional.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
-	// ParseNames reads a pasted list of guests. It is optional.
-	ParseNames func(text string) ([]board.Name, error)
 
 	// PublicURL returns the page's address, for links.
 	PublicURL func() string

@@ -88,7 +88,7 @@ func rosterRoutes(deps *Deps, users *staff.UserFinder) []route.Route {
 	return routesOf(
 		&roster.People{Registry: deps.Registry, Auth: deps.Auth, Users: users, Log: deps.Log},
 		&roster.Invites{Registry: deps.Registry, Auth: deps.Auth, Users: users, Log: deps.Log},
-		&roster.GuestList{Registry: deps.Registry, Parse: deps.ParseNames},
+		&roster.GuestList{Registry: deps.Registry},
 		&roster.BlockedWords{
 			Filter:    deps.Blocklist,
 			Directory: deps.Registry.Directory,

@@ -1,10 +1,15 @@
 package roster
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/guestlist"
+	"github.com/placed-board/placed/internal/pasted"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
@@ -12,41 +17,48 @@ import (
 	"github.com/placed-board/placed/transport/route"
 )
 
-// guestListBytesMax bounds a pasted list, which may have many other columns. A longer one gets 413.
-const guestListBytesMax = 1 << 20
+// Limits of a pasted list, which may have many other columns and rows. A longer one is refused.
+const (
+	guestListBytesMax = 1 << 20
+	guestListLinesMax = 2000
+)
 
 // GuestList turns a pasted list, such as a class, into names that POST /invites accepts. It changes nothing.
 type GuestList struct {
 	Registry *people.Service
-	// Parse returns the names in a list or a table. It is optional; without it, lists are refused.
-	Parse func(text string) ([]board.Name, error)
 }
 
-// Routes returns the route that reads a list.
+// Routes returns the routes that read a list.
 func (h *GuestList) Routes() []route.Route {
+	const timeout = staff.SearchTimeout
 	return []route.Route{
-		{Method: "POST", Path: "/invites/parse", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postParse},
+		{Method: "POST", Path: "/invites/parse", Role: route.Host, Timeout: timeout, Handle: h.postParse},
+		{Method: "POST", Path: "/invites/preview", Role: route.Host, Timeout: timeout, Handle: h.postPreview},
 	}
 }
 
-// postParse answers POST /invites/parse with the guests in the order of the list.
+// postParse answers POST /invites/parse with the guests in the order of the list. It refuses an unclear list.
 func (h *GuestList) postParse(w http.ResponseWriter, r *http.Request) error {
-	if h.Parse == nil {
-		return problem.New(problem.Refused, "this server cannot read lists of names")
-	}
 	var body struct {
 		Text string `json:"text"`
 	}
 	if err := httpjson.Read(w, r, guestListBytesMax, &body); err != nil {
 		return err
 	}
-	listed, err := h.Parse(body.Text)
+	list, err := guestlist.Read(body.Text, guestListLinesMax)
 	if err != nil {
 		return unusableList(err)
 	}
-	if len(listed) > invitesPerRequestMax {
-		const format = "it has %d names: paste at most %d at a time"
-		return unusableList(fmt.Errorf(format, len(listed), invitesPerRequestMax))
+	entries, err := list.Certain()
+	if err != nil {
+		return unusableList(err)
+	}
+	listed, err := listedNames(entries)
+	if err != nil {
+		return unusableList(err)
+	}
+	if len(listed) == 0 {
+		return unusableList(guestlist.ErrNoNames)
 	}
 	guests, err := h.nameGuests(r.Context(), listed)
 	if err != nil {
@@ -55,8 +67,106 @@ func (h *GuestList) postParse(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, guests)
 }
 
+// listedNames returns the names of the entries that are guests, or an error if one request cannot invite them all.
+func listedNames(entries []guestlist.Entry) ([]board.Name, error) {
+	var listed []board.Name
+	for _, entry := range entries {
+		if entry.LeftOut == "" {
+			listed = append(listed, entry.Name)
+		}
+	}
+	if len(listed) > invitesPerRequestMax {
+		return nil, fmt.Errorf("it has %d names: paste at most %d at a time", len(listed), invitesPerRequestMax)
+	}
+	return listed, nil
+}
+
+// GuestsPreview is the answer to POST /invites/preview.
+type GuestsPreview struct {
+	Guests  []ListedGuest `json:"guests"`
+	LeftOut []LeftOutLine `json:"left_out"`
+	Table   *pasted.Table `json:"table,omitempty"`
+}
+
+// LeftOutLine is a part of a pasted list that is not taken for a guest.
+type LeftOutLine struct {
+	Line   int              `json:"line"`
+	Text   string           `json:"text"`
+	Reason guestlist.Reason `json:"reason"`
+	Name   board.Name       `json:"name,omitempty"` // a free name, in case it is a guest after all
+}
+
+// postPreview answers POST /invites/preview with the guests, and with every line that is left out.
+func (h *GuestList) postPreview(w http.ResponseWriter, r *http.Request) error {
+	var body struct {
+		Text    string          `json:"text"`
+		Columns []pasted.Column `json:"columns"`
+	}
+	if err := httpjson.Read(w, r, guestListBytesMax, &body); err != nil {
+		return err
+	}
+	if err := pasted.CheckColumns(body.Columns, pasted.Name, pasted.FirstName, pasted.LastName); err != nil {
+		return unusableList(err)
+	}
+	preview := GuestsPreview{Guests: []ListedGuest{}, LeftOut: []LeftOutLine{}}
+	list, err := guestlist.Read(body.Text, guestListLinesMax)
+	if errors.Is(err, guestlist.ErrNoNames) {
+		return httpjson.Write(w, http.StatusOK, preview)
+	}
+	if err != nil {
+		return longList(err)
+	}
+	if body.Columns == nil {
+		body.Columns = list.Columns()
+	}
+	preview.Table = list.Table(body.Columns)
+	entries, err := list.Entries(body.Columns)
+	if err != nil {
+		return longList(err)
+	}
+	if err := h.fill(r.Context(), &preview, entries); err != nil {
+		return err
+	}
+	return httpjson.Write(w, http.StatusOK, preview)
+}
+
+// fill names the guests first, so that their numbers do not depend on the lines that are left out.
+func (h *GuestList) fill(ctx context.Context, preview *GuestsPreview, entries []guestlist.Entry) error {
+	listed, err := listedNames(entries)
+	if err != nil {
+		return longList(err)
+	}
+	count := len(listed)
+	var offered []int // indexes of LeftOut, one for each further name of listed
+	for _, entry := range entries {
+		if entry.LeftOut == "" {
+			continue
+		}
+		hasRoomForNumber := utf8.RuneCountInString(string(entry.Name)) <= board.NameCharsMax-len(" 250")
+		if entry.Name != "" && hasRoomForNumber && len(listed) < invitesPerRequestMax {
+			listed = append(listed, entry.Name)
+			offered = append(offered, len(preview.LeftOut))
+		}
+		line := LeftOutLine{Line: entry.Line, Text: pasted.Shorten(entry.Text), Reason: entry.LeftOut}
+		preview.LeftOut = append(preview.LeftOut, line)
+	}
+	guests, err := h.nameGuests(ctx, listed)
+	if err != nil {
+		return err
+	}
+	preview.Guests = append(preview.Guests, guests[:count]...)
+	for i, guest := range guests[count:] {
+		if !guest.Invited {
+			preview.LeftOut[offered[i]].Name = guest.Name
+		}
+	}
+	return nil
+}
+
 func unusableList(cause error) error {
 	unusable := problem.New(problem.BadRequest, cause.Error())
 	unusable.Title = "That list cannot be used."
 	return unusable
 }
+
+func longList(cause error) error { return problem.New(problem.TooLarge, cause.Error()) }

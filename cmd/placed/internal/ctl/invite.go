@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -40,14 +41,17 @@ func (c *inviteCreate) Run(ctx context.Context, root *Command, s *terminal.Strea
 	if c.NamesFrom != "" && c.Count != 0 {
 		return terminal.Usagef("give a number or --names-from, not both")
 	}
-	guests, encoding, err := parse.NamesFile(c.NamesFrom)
+	file, err := parse.NamesFile(c.NamesFrom)
 	if err != nil {
 		return terminal.UsageError(err)
 	}
-	if encoding == textfile.Windows1252 {
-		fmt.Fprintf(s.Err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, encoding)
+	if file.Encoding == textfile.Windows1252 {
+		fmt.Fprintf(s.Err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, file.Encoding)
 	}
-	count := c.Count
+	if len(file.LeftOut) > 0 {
+		fmt.Fprintf(s.Err, "These lines of %s get no invite:\n  %s\n", c.NamesFrom, strings.Join(file.LeftOut, "\n  "))
+	}
+	guests, count := file.Names, c.Count
 	switch {
 	case c.ValidFor < 0:
 		return terminal.Usagef("--valid-for %v is not in the future", c.ValidFor)

@@ -51,7 +51,7 @@ func (n *Node) serverDeps() transport.Deps {
 		Past: services.Past, Rankings: services.Rankings, Archive: services.Archive, Workers: services.Workers,
 		Captchas: services.Captchas, CatchUp: services.CatchUp, ConnectedElsewhere: services.ConnectedElsewhere,
 
-		Maintenance: n, ParsePalette: parse.Palette, ParseNames: parse.PastedNames, LegacyAPI: n.legacyAPI,
+		Maintenance: n, ParsePalette: parse.Palette, LegacyAPI: n.legacyAPI,
 		Exporter: transfer.NewExporter(n.store, services.Past, services.People, n.config.Memory),
 		Drain:    func() { n.stop(nil) }, DrainMember: n.drainMember, Traffic: services.Traffic.History,
 

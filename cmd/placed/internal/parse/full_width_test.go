@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -22,8 +21,5 @@ func TestFullWidthValues(t *testing.T) {
 	want := time.Date(2026, 12, 24, 20, 0, 0, 0, time.UTC)
 	if got, err := Time("２０２６ー１２ー２４　２０：００　ＵＴＣ", time.Now()); !got.at.Equal(want) || err != nil {
 		t.Errorf("a time: got %v, %v", got, err)
-	}
-	if got, err := PastedNames("１．ルーシー\n２）　Ｋｅｎ\n・花子"); fmt.Sprint(got) != "[ルーシー Ｋｅｎ 花子]" || err != nil {
-		t.Errorf("names must stay as typed: got %v, %v", got, err)
 	}
 }

@@ -38,7 +38,11 @@ func TestNameLists(t *testing.T) {
 		"copied from a chat":     {"```csv\nname,table\nBob,3\n```\n", []string{"Bob"}},
 		"a row of sums":          {"name,mail,seats\nBob,b,3\nTotal,,3\n", []string{"Bob"}},
 		"a guest called Guest":   {"name\nGuest\nBob\n", []string{"Guest", "Bob"}},
-		"only mail addresses":    {"a@example.org\nb@example.org\n", []string{"a@example.org", "b@example.org"}},
+		"a quote in a table":     {"name,table\nThe \"Rock\",3\n", []string{`The "Rock"`}},
+		"a mail's recipients":    {"Ann <a@example.org>, Bob <b@example.org>", []string{"Ann", "Bob"}},
+		"numbered":               {"1. Ann\n2. Bob\n", []string{"Ann", "Bob"}},
+		"a number in a name":     {"Hertha\n1. FC Köln\n", []string{"Hertha", "1. FC Köln"}},
+		"classes as guests":      {"Class 7a\nClass 7b\n", []string{"Class 7a", "Class 7b"}},
 		"only first names":       {"First name\nBob\n", []string{"Bob"}},
 		"German last names":      {"Name;Vorname\nLovelace;Ada\n", []string{"Ada Lovelace"}},
 		"placed's own table":     {"id,name,state,expires,link\n1,'=1+1,open,,x\n2,,open,,x\n3,'@ann,used,,x\n", []string{"=1+1", "@ann"}},
@@ -46,8 +50,9 @@ func TestNameLists(t *testing.T) {
 		"headings in other form": {"TABLE,USER_NAME\n3,Bob\n", []string{"Bob"}},
 	} {
 		path := testfile.Temp(t, "input", c.text)
-		if got, saved, err := NamesFile(path); err != nil || !slices.Equal(got, c.want) || saved != textfile.UTF8 {
-			t.Errorf("%s: %q in %s, %v; want %q", name, got, saved, err, c.want)
+		got, err := NamesFile(path)
+		if err != nil || !slices.Equal(got.Names, c.want) || got.Encoding != textfile.UTF8 {
+			t.Errorf("%s: %q, %v; want %q", name, got, err, c.want)
 		}
 	}
 }
@@ -61,7 +66,10 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"two columns":           {"Ann;red\nBob;blue\n", []string{"line 1 has 2 columns", "heading"}},
 		"a word for guests":     {"Ann;Guest\nBob;Host\n", []string{"2 columns"}},
 		"an address":            {"Ann, ann@example.org\nBob, bob@example.org\n", []string{"2 columns"}},
-		"a quote in a table":    {"name,table\nThe \"Rock\",3\n", []string{"line 2", "twice"}},
+		"only mail addresses":   {"a@example.org\nb@example.org\n", []string{"line 1", "mail address"}},
+		"a heading among names": {"Ann\nGuests\nBob\n", []string{`line 2: "Guests"`, "heading"}},
+		"two classes":           {"name,name\nAnn,Bob\n", []string{"2 columns"}},
+		"logins":                {"Username,Kind\nalee,Ann Lee\n", []string{"2 columns"}},
 		"a name on two lines":   {"name\n\"Ada\nLovelace\"\n", []string{"line 2", "one line"}},
 		"lost letters":          {"Ann\nJos\ufffd\n", []string{"line 2", "UTF-8"}},
 		"a workbook":            {"PK\x03\x04\x00\x00", []string{"CSV"}},
@@ -69,15 +77,15 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"placed's own names":    {"operator\n", []string{"line 1", "only placed itself"}},
 		"look alike":            {"Ada\n\u0410da\n", []string{"in line 2", "first in line 1"}},
 		"twice":                 {"name;table\nAnn;1\n\nann;2\n", []string{`"ann" in line 4`, "first in line 2"}},
-		"the heading email":     {"email\nann@example.org\n", []string{`line 1: "email"`, "heading"}},
-		"a title and a heading": {"Friday\n\n\"E-Mail Address\"\nann@example.org\n", []string{"line 3", "heading"}},
-		"a foreign heading":     {"Sähköposti\nann@example.org\nbob@example.org\n", []string{"line 1", "heading"}},
+		"the heading email":     {"email\nann@example.org\n", []string{"line 2", "mail address"}},
+		"a title and a heading": {"Friday\n\n\"E-Mail Address\"\nann@example.org\n", []string{"line 4", "mail address"}},
+		"a foreign heading":     {"Sähköposti\nann@example.org\nbob@example.org\n", []string{"line 2", "mail address"}},
 		"the heading guest":     {"Guest;\nAnn;\nBob;\n", []string{`line 1: "Guest"`, "heading"}},
 		"a title with a colon":  {"Coming on Friday:\nAnn\n", []string{"line 1", "heading"}},
 		"only a heading":        {"name;table\n", []string{"no names"}},
 	} {
 		path := testfile.Temp(t, "input", c.text)
-		names, _, err := NamesFile(path)
+		names, err := NamesFile(path)
 		if err == nil {
 			t.Errorf("%s: got %q, want an error", name, names)
 			continue
@@ -86,6 +94,17 @@ func TestAmbiguousNameLists(t *testing.T) {
 			if !strings.Contains(err.Error(), word) {
 				t.Errorf("%s: got %q, want it to contain %q", name, err, word)
 			}
+		}
+	}
+}
+
+func TestLinesWithoutAnInviteAreReported(t *testing.T) {
+	for text, want := range map[string][]string{
+		"Ann\nBob\n":                     nil,
+		"Friday\nname,seat\nAnn,1\n,2\n": {`"Friday" in line 1`, `"name · seat" in line 2`, `"2" in line 4`},
+	} {
+		if got, err := NamesFile(testfile.Temp(t, "input", text)); err != nil || !slices.Equal(got.LeftOut, want) {
+			t.Errorf("%q: got %q, %v; want %q", text, got.LeftOut, err, want)
 		}
 	}
 }

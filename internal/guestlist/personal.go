@@ -1,0 +1,83 @@
+package guestlist
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/placed-board/placed/internal/pasted"
+)
+
+// This file finds what must stay out of public names: mail addresses, birthdays and phone numbers.
+
+const addressChars = `[^\s\p{Zs}<>()\[\],;:"@＠]+`
+
+var (
+	// address matches a mail address with its brackets. Without angle brackets, its domain needs a dot.
+	address = regexp.MustCompile(`(?i)<[^<>]*[@＠][^<>]*>+|` +
+		`[(\[<]?(mailto:)?` + addressChars + `[@＠]` + addressChars + `[.．]\pL{2,}[.'’]?[)\]>]?`)
+	// recipientsHeader matches the start of a mail's line of recipients, in the languages of the page.
+	recipientsHeader = regexp.MustCompile(`(?i)^\s*(to|cc|bcc|an|kopie|para|cco|à|cci|do|dw|udw) ?:\s+`)
+	// date matches a date with its year, and a phone number.
+	date = regexp.MustCompile(`\b(\d{4}[-./]\d\d?[-./]\d\d?|\d\d?[-./] ?\d\d?[-./] ?\d{2,4}|` +
+		`\d\d?\.?[- ]\pL{3,10}\.?[- ](19|20)\d\d|\pL{3,9}\.? \d\d?, (19|20)\d\d|\d{3,5}[-/ ]\d{3,4}[- ]?\d{3,})\b`)
+	// cellBoundary matches the separators that no name has: "Lovelace, Ada" and "Bob ;)" are names.
+	cellBoundary = regexp.MustCompile(`\t|;\s*["\pL\pN]|,["\pL\pN]|,.*\pN`)
+)
+
+func isPersonalData(cell string) bool { return addressIn(cell) != "" || date.MatchString(cell) }
+
+// addressIn returns the first mail address in a text, or "".
+func addressIn(text string) string {
+	if !strings.ContainsAny(text, "@＠") {
+		return ""
+	}
+	return strings.ToLower(address.FindString(text))
+}
+
+// withoutAddresses returns a text without its mail addresses, and without the punctuation and quotes beside them.
+func withoutAddresses(text string) string {
+	for addressIn(text) != "" {
+		text = address.ReplaceAllString(text, " ")
+		text = pasted.Unquote(strings.Trim(text, " \u00a0,;:-–|/"))
+	}
+	return text
+}
+
+// recipientsOf splits a line such as `To: Ann <a@example.org>, "Ray, Bob" <b@example.org>`, and keeps the addresses.
+// It returns nil for any other line, also for a row of a table that has an address in a cell.
+func recipientsOf(line string) []string {
+	header := recipientsHeader.FindString(line)
+	line = line[len(header):]
+	if header == "" && (addressIn(line) == "" || isTitle(line)) {
+		return nil
+	}
+	var recipients []string
+	start, ends := 0, address.FindAllStringIndex(line, -1)
+	for _, at := range append(ends, []int{len(line), len(line)}) {
+		// `"a@example.org" <a@example.org>` is one recipient.
+		if strings.HasPrefix(strings.TrimLeft(line[at[1]:], `"' `), "<") {
+			continue
+		}
+		for item := range strings.SplitSeq(line[start:at[1]], ";") {
+			if item = strings.Trim(item, " \t,"); strings.Trim(item, `"`) != "" {
+				recipients = append(recipients, item)
+			}
+		}
+		start = at[1]
+	}
+	if header != "" {
+		if len(ends) == 0 && separatorOf(line) == "," {
+			return filled(pasted.Cells(line, ","))
+		}
+		return recipients
+	}
+	for _, recipient := range recipients {
+		name := withoutAddresses(recipient)
+		isNamed := strings.ContainsAny(recipient, "<([") || len(ends) > 1 && strings.Contains(line, "<")
+		isBeside := strings.ContainsAny(recipient, ",") || name == recipient
+		if name != "" && (isBeside && !isNamed || date.MatchString(name) || cellBoundary.MatchString(name)) {
+			return nil
+		}
+	}
+	return recipients
+}
