@@ -48,8 +48,48 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   await press(teacher, "Add names");
   await teacher.getByLabel("Your guests' names").fill("Ann Lee");
   await press(teacher, "Make the cards…");
-  await waitVisible(teacher, "Another Ann Lee? Add an initial.", ".desk-step");
+  await waitVisible(teacher, "Nobody is new", ".desk-step");
+  await section(teacher, "1 was invited before");
+  await waitVisible(teacher, "Add an initial", ".desk-step");
+  assert.ok(await teacher.getByRole("button", { name: "Make the cards", exact: true }).isDisabled());
   await press(teacher, "Cancel");
+});
+
+check("the teacher points at the columns, and sees every line that gets no card", async () => {
+  const step = () => teacher.innerText(".desk-step");
+  const rows = ["Class 7c", "Lee\tAnn\t4.3.2015", "Ng\tCy\t7.6.2015", "\tdi@example.org\t1.2.2015"];
+  await teacher.getByLabel("Your guests' names").fill(rows.join("\n"));
+  await press(teacher, "Make the cards…");
+  await waitVisible(teacher, "above each column of names", ".desk-step");
+  await checkDesk(teacher, "class-columns");
+  await teacher.getByLabel("Column 1").selectOption("Last name");
+  await teacher.getByLabel("Column 2").selectOption("First name");
+  await teacher.getByRole("checkbox", { name: "Cy Ng", checked: true }).waitFor();
+  for (const text of [/1 new name/, /1 was invited before/, /1 line left out/, /Line 4: everybody could read/]) {
+    assert.match(await step(), text);
+  }
+  assert.doesNotMatch(await step(), /Nobody is new|above each column/);
+  await checkDesk(teacher, "class-columns-chosen");
+  await press(teacher, "Cancel");
+
+  await teacher.getByLabel("Your guests' names").fill("To: Cy Ng <cy@example.org>, Di <di@example.org>\nGuests");
+  await press(teacher, "Make the cards…");
+  await waitVisible(teacher, "2 new names", ".desk-step");
+  assert.doesNotMatch(await step(), /@|get no card|Which columns|invited before/);
+  await section(teacher, "1 line left out");
+  await teacher.getByRole("checkbox", { name: "Guests" }).check();
+  await teacher.getByRole("checkbox", { name: "Di", exact: true }).uncheck();
+  await press(teacher, "Make the cards");
+  await press(teacher, "Done");
+  const invited = (await adminApi("invites?claims=false", "GET")).map(({ name }) => name);
+  assert.deepEqual(invited.slice(-3), ["Ann Lee 2", "Cy Ng", "Guests"]);
+});
+
+check("an endless paste is refused before it reaches the field", async () => {
+  await teacher.getByLabel("Your guests' names").fill("Ann");
+  await teacher.keyboard.insertText("Ann\n".repeat(100_000));
+  await waitVisible(teacher, "at most 250 names");
+  assert.equal(await teacher.getByLabel("Your guests' names").inputValue(), "Ann");
   await teacher.getByLabel("Your guests' names").clear();
   await press(teacher, "Finish");
 });

@@ -277,6 +277,29 @@ export type SignInOptions = {
 export type ListText = {
     readonly text: string;
 };
+export type PastedColumn = "" | "name" | "first_name" | "last_name" | "word";
+export type PastedTable = {
+    readonly rows: readonly (readonly string[])[];
+    readonly columns: readonly PastedColumn[];
+};
+export type PastedGuests = {
+    readonly text: string;
+    /** @description The columns of a table. Without it, the headings decide. If they do not, no column is chosen. */
+    readonly columns?: readonly PastedColumn[];
+};
+export type GuestsPreview = {
+    readonly guests: readonly ListedGuest[];
+    readonly left_out: readonly LeftOutLine[];
+    readonly table?: PastedTable;
+};
+export type LeftOutLine = {
+    readonly line: number;
+    readonly text: string;
+    /** @enum {string} */
+    readonly reason: "heading" | "title" | "repeated" | "empty" | "address" | "row" | "invalid";
+    /** @description A free name for an invite, if the line may be a guest after all. */
+    readonly name?: string;
+};
 export type ListedGuest = {
     /** @description The name in the list. */
     readonly listed: string;

@@ -109,6 +109,12 @@ export function shownIf(condition: () => boolean, part: Part): Part {
   return { element: part.element, update };
 }
 
+/** A closed row within a section or a step. It shows as much of the excerpt as fits. Without a title, it is "". */
+export function fold(title: string, excerpt: string, ...content: Child[]): Child {
+  const summary = h("summary", {}, h("strong", {}, title), h("span", {}, excerpt));
+  return title && h("details", { class: "desk-section desk-fold" }, summary, stack(...content));
+}
+
 export function group(...parts: Part[]): Part {
   return { element: h("div", {}, ...parts.map((part) => part.element)), update: () => parts.forEach((part) => part.update()) };
 }
