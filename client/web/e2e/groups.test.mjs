@@ -238,8 +238,9 @@ check("the deleted picture leaves an open directory, and the new founder can unl
   await until(async () => !(await api(`/api/v1/groups/${id}`)).listed);
 });
 
-check("the projector names the leading group, and so does its ending", async () => {
-  await until(async () => (await api("/api/v1/rankings")).event.standing.groups?.[0]?.name === "Larks");
+check("the projector names the leading group once it is listed again, and so does its ending", async () => {
+  await suite.pages.bea.check("#group-listed");
+  await until(async () => (await api("/api/v1/rankings")).event.standing.groups?.[0]?.listed);
   await editor.goto(`${process.env.PLACED_URL}/?view=stream`, WAIT);
   await waitExactText(editor, "#stream-groups strong", "Larks");
   await settings({ frozen: true });
