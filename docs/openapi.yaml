@@ -2112,6 +2112,21 @@ paths:
           description: The parties. Their order says nothing about guilt. Nothing has changed.
           content: {application/json: {schema: {$ref: "#/components/schemas/Parties"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/pictures:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPostPictures
+      summary: A picture of each user's own tiles
+      security: [{admin: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PicturesRequest"}}}
+      responses:
+        "200":
+          description: One picture for each user. Those without tiles come first, then those who differ most from the rest. Nothing has changed.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/PersonPicture"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/raid:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -3253,6 +3268,20 @@ paths:
         "200":
           description: The parties. Their order says nothing about guilt. Nothing has changed.
           content: {application/json: {schema: {$ref: "#/components/schemas/Parties"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/pictures:
+    post:
+      tags: [desk]
+      operationId: deskPostPictures
+      summary: A picture of each user's own tiles (moderator)
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PicturesRequest"}}}
+      responses:
+        "200":
+          description: One picture for each user. Those without tiles come first, then those who differ most from the rest. Nothing has changed.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/PersonPicture"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/raid:
     get:
@@ -4421,9 +4450,31 @@ components:
         tiles: {type: array, items: {type: integer}, description: "Their picture, with tiles that others have covered. Each tile is two numbers: its index within rect, row by row, and its colour."}
         since_ms: {type: integer, format: int64, description: The time of their first placement in this picture.}
         last_ms: {type: array, items: {type: integer, format: int64}, description: "For each of users, the time of their last placement in this picture."}
+        people: {type: array, items: {$ref: "#/components/schemas/PersonPicture"}, description: "For a party of 2 to 6 people, each one's part of the picture."}
         covered: {type: array, items: {type: integer}, description: The indexes of the listed parties that they have painted over.}
         reported: {type: boolean, description: One of them has sent the report.}
         network: {type: string, description: "The ID of their network, if all have joined from the same one."}
+    PicturesRequest:
+      type: object
+      required: [users, since_ms]
+      additionalProperties: false
+      properties:
+        users: {type: array, items: {type: string}, minItems: 1, maxItems: 5000, description: Exact names or IDs.}
+        rect: {$ref: "#/components/schemas/Rect"}
+        since_ms: {type: integer, format: int64, description: Show their placements from this time.}
+        until_ms: {type: integer, format: int64, description: Leave out the placements after this time.}
+    PersonPicture:
+      type: object
+      description: One person's public tiles. Without any, rect and since_ms are missing.
+      required: [id, user, tiles]
+      additionalProperties: false
+      properties:
+        id: {type: string, description: The person's entry in the users of the request or of the party.}
+        user: {type: string, description: The name.}
+        rect: {$ref: "#/components/schemas/Rect"}
+        tiles: {type: array, items: {type: integer}, description: "As in a Party. The users of one request have equal shares of 500,000 placements, and further ones are left out."}
+        since_ms: {type: integer, format: int64, description: The time of their first placement in this picture.}
+        differs: {type: string, enum: [colour, place, time], description: Set if few of the others have painted like this person. It says nothing about guilt.}
     Raid:
       type: object
       required: [user, colour, crowds, incomplete]

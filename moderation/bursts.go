@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/moderation/parties"
 )
 
 // This file finds bursts, for the programs that read them from the API.
@@ -140,7 +141,7 @@ func crowdedCells(home map[board.UserID]board.Point, bounds board.Rect) cells {
 func describeBurst(wave []board.TileChange, isNew map[board.UserID]bool) Burst {
 	typical := wave[len(wave)/3] // an early one, because those who repair the damage come later
 	return Burst{
-		Rect: boundsOf(wave), SinceMs: wave[0].AtMs, Names: len(wave),
+		Rect: parties.Bounds(wave), SinceMs: wave[0].AtMs, Names: len(wave),
 		NewNames:  len(keep(wave, func(c board.TileChange) bool { return isNew[c.User] })),
 		Placement: fmt.Sprintf("%d,%d,%d", typical.Tile.X, typical.Tile.Y, typical.AtMs),
 	}

@@ -38,16 +38,6 @@ func byTile(changes []board.TileChange) map[board.Point][]board.TileChange {
 	return groups
 }
 
-// boundsOf returns the smallest rectangle around some changes. The list must not be empty.
-func boundsOf(changes []board.TileChange) board.Rect {
-	rectOf := func(c board.TileChange) board.Rect { return board.Rect{X: c.Tile.X, Y: c.Tile.Y, Width: 1, Height: 1} }
-	bounds := rectOf(changes[0])
-	for _, c := range changes {
-		bounds = bounds.Union(rectOf(c))
-	}
-	return bounds
-}
-
 func setOf(users []board.UserID) map[board.UserID]bool {
 	set := map[board.UserID]bool{}
 	for _, user := range users {

@@ -12,8 +12,12 @@ import (
 
 // This file shows the staff who has painted what at a spot (ADR 0047). It changes nothing.
 
-// picturesMax is how many parties an answer lists. It only counts the others, which PaintersOfTile can still find.
-const picturesMax = 24
+const (
+	// picturesMax is how many parties an answer lists. It only counts the others, which PaintersOfTile can still find.
+	picturesMax = 24
+	// A party of up to smallPartyMax people comes with a picture of each. PicturesOf has those of a larger one.
+	smallPartyMax = 6
+)
 
 // Parties lists who has painted at a spot.
 type Parties struct {
@@ -32,6 +36,8 @@ type Party struct {
 	Tiles   []int      `json:"tiles"` // pairs of a tile's index within Rect, row by row, and its colour
 	SinceMs int64      `json:"since_ms"`
 	LastMs  []int64    `json:"last_ms"` // for each of Users, the time of their last placement in the picture
+
+	People []PersonPicture `json:"people,omitempty"` // only in a small party of several people
 
 	Covered  []int  `json:"covered,omitempty"` // the indexes of the listed parties that they have painted over
 	Reported bool   `json:"reported"`          // one of them has sent the report
@@ -114,7 +120,7 @@ func (s *Service) PartyAfterRemoval(ctx context.Context, removal string) (Partie
 
 // describeParty describes the people who have made some changes. These are in time order, and at least one.
 func (s *Service) describeParty(ctx context.Context, changes []board.TileChange, spot parties.Spot) Party {
-	users, rect := usersIn(changes), boundsOf(changes)
+	users, rect := usersIn(changes), parties.Bounds(changes)
 	party := Party{
 		Names: len(users), Sample: users[:min(len(users), sampleMax)], Network: spot.Networks[users[0]],
 		Rect: rect, Tiles: pictureOf(changes, rect), SinceMs: changes[0].AtMs,
@@ -132,6 +138,12 @@ func (s *Service) describeParty(ctx context.Context, changes []board.TileChange,
 		}
 		if spot.Networks[user] != party.Network {
 			party.Network = ""
+		}
+	}
+	if len(users) > 1 && len(users) <= smallPartyMax {
+		party.People = picturesOfPainters(changes)
+		for i, person := range party.People {
+			party.People[i].ID = s.shownID(ctx, person.ID)
 		}
 	}
 	return party

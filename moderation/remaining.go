@@ -11,8 +11,13 @@ import (
 	"github.com/placed-board/placed/moderation/parties"
 )
 
-// remainingReachTiles is how near to a removed drawing somebody must paint to start a search.
-const remainingReachTiles = 16
+const (
+	// remainingReachTiles is how near to a removed drawing somebody must paint to start a search.
+	remainingReachTiles = 16
+	// remainingCooldownMinMs stands in for a shorter cooldown. The grouping allows pauses of some cooldowns,
+	// and a banned troll needs minutes to come back under a new name.
+	remainingCooldownMinMs = 60_000
+)
 
 // FindRemaining returns the people who, since a removal, have painted like its users did in the last minutes.
 // The Raid has at most one crowd. For an unknown ID, the error wraps ErrNoRemoval.
@@ -45,7 +50,7 @@ func (s *Service) remainingAfter(ctx context.Context, id string) ([]board.TileCh
 		return removed[c.User] && c.AtMs >= removal.SinceMs && removal.Rect.Contains(c.Tile)
 	})
 	isLater := func(c board.TileChange) bool { return c.AtMs > removal.AtMs && !removed[c.User] }
-	if len(hidden) == 0 || !slices.ContainsFunc(keep(recent.Changes, isLater), isNear(boundsOf(hidden))) {
+	if len(hidden) == 0 || !slices.ContainsFunc(keep(recent.Changes, isLater), isNear(parties.Bounds(hidden))) {
 		return nil, none, nil // this saves reading the journals
 	}
 	slices.SortStableFunc(hidden, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
@@ -61,6 +66,7 @@ func (s *Service) remainingAfter(ctx context.Context, id string) ([]board.TileCh
 	if err != nil {
 		return nil, none, err
 	}
+	spot.CooldownMs = max(spot.CooldownMs, remainingCooldownMinMs)
 	party := parties.Split(spot)[0].Changes
 	continues, isReporter := setOf(usersIn(keep(party, isLater))), setOf(s.reportersOf(removed))
 	return keep(party, func(c board.TileChange) bool {

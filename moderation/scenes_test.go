@@ -1,6 +1,7 @@
 package moderation
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -24,59 +25,110 @@ func spotOf(o scenes.Outcome) parties.Spot {
 	return parties.Spot{Lead: lead, Changes: changes, CooldownMs: o.CooldownMs, Networks: o.Networks}
 }
 
-// heldByTwoPictures returns the share of the visible offending tiles that the best two pictures hold.
-// A picture with an innocent person does not count.
-func heldByTwoPictures(o scenes.Outcome) float64 {
+// firstScreen is how many people's pictures a phone shows before a ban, without scrolling.
+const firstScreen = 12
+
+// chosenPictures returns the placements of the parties that a host would choose: those with most of the visible
+// offending tiles. held is their share of those tiles. The host taps up to two pictures for a crowd, which leaves
+// four taps for the rest of a ban. For a few vandals, the host taps up to one picture each.
+func chosenPictures(o scenes.Outcome) (chosen []board.TileChange, held float64) {
 	offending, _ := o.Shown(o.Report.LookMs)
-	offends := func(c board.TileChange) bool { return offending[c.Tile] == c }
-	isByInnocent := func(c board.TileChange) bool { return o.IsInnocent(c.User, o.Report.LookMs) }
-	all, held := parties.Split(spotOf(o)), []int{0, 0}
-	for _, party := range all[:min(len(all), picturesMax)] {
-		if !slices.ContainsFunc(party.Changes, isByInnocent) {
-			held = append(held, len(keep(party.Changes, offends)))
+	count := func(changes []board.TileChange) int {
+		return len(keep(changes, func(c board.TileChange) bool { return offending[c.Tile] == c }))
+	}
+	all := parties.Split(spotOf(o))
+	all = all[:min(len(all), picturesMax)]
+	slices.SortStableFunc(all, func(a, b parties.Party) int { return count(b.Changes) - count(a.Changes) })
+	taps := 2
+	if len(o.AttackedMs) <= smallPartyMax {
+		taps = max(taps, len(o.AttackedMs))
+	}
+	for _, party := range all[:min(len(all), taps)] {
+		if held < 0.95 {
+			chosen = append(chosen, party.Changes...)
+			held = float64(count(chosen)) / float64(max(1, len(offending)))
 		}
 	}
-	slices.Sort(held)
-	slices.Reverse(held)
-	return float64(held[0]+held[1]) / float64(max(1, len(offending)))
+	slices.SortStableFunc(chosen, func(a, b board.TileChange) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	return chosen, held
 }
 
-// scoreAttacks returns the share of the plays in which two pictures hold 95 % of the attack, and no innocent person.
-func scoreAttacks(t *testing.T, attacks []scenes.Scene) float64 {
-	good := 0
+// bystanderRanks returns the positions of the innocent people among the pictures before a ban, from 0.
+func bystanderRanks(o scenes.Outcome, chosen []board.TileChange) (ranks []int) {
+	if len(chosen) == 0 {
+		return nil
+	}
+	isChosen, rect := setOf(usersIn(chosen)), parties.Bounds(chosen)
+	shown := keep(spotOf(o).Changes, func(c board.TileChange) bool { // as the desk asks for them
+		return isChosen[c.User] && rect.Contains(c.Tile) && c.AtMs >= chosen[0].AtMs
+	})
+	for rank, person := range parties.OutliersFirst(shown) {
+		if o.IsInnocent(person.Changes[0].User, o.Report.LookMs) {
+			ranks = append(ranks, rank)
+		}
+	}
+	return ranks
+}
+
+// checkAttacks plays each attack with several seeds. In nine plays of ten, the chosen pictures must hold 95 % of it.
+// In nine plays of ten, the first screen before a ban must show all bystanders in those pictures.
+func checkAttacks(t *testing.T, attacks []scenes.Scene) {
+	var whole, inSight, withoutBystanders int
 	for _, attack := range attacks {
-		var percents []int
+		var percents, bystanders []int
 		for seed := range uint64(seedsPerScene) {
 			o := attack.Play(seed + 1)
 			if o.Report == nil {
 				t.Fatalf("%s, seed %d: nobody reports", attack.Name, seed+1)
 			}
-			held := heldByTwoPictures(o)
+			chosen, held := chosenPictures(o)
+			ranks := bystanderRanks(o, chosen)
 			if held >= 0.95 {
-				good++
+				whole++
 			}
-			percents = append(percents, int(100*held))
+			if len(ranks) == 0 {
+				withoutBystanders++
+			}
+			if len(ranks) == 0 || slices.Max(ranks) < firstScreen {
+				inSight++
+			}
+			percents, bystanders = append(percents, int(100*held)), append(bystanders, len(ranks))
 		}
-		t.Logf("%3d %% in two pictures: %s", percents, attack.Name)
+		t.Logf("%3d %% in the pictures, with %2d bystanders: %s", percents, bystanders, attack.Name)
 	}
 	plays := seedsPerScene * len(attacks)
-	t.Logf("ALL: %d of %d plays", good, plays)
-	return float64(good) / float64(plays)
-}
-
-// A host who taps two pictures must get the whole attack, and nobody else.
-func TestScenesWithAnAttack(t *testing.T) {
-	t.Parallel()
-	if scoreAttacks(t, slices.Concat(scenes.Attacks(), scenes.MisleadingAttacks())) < 0.9 {
-		t.Error("want nine plays of ten")
+	t.Logf("ALL: of %d plays, %d are whole, %d have no bystander, and %d have none beyond the first screen",
+		plays, whole, withoutBystanders, inSight)
+	if 10*min(whole, inSight) < 9*plays {
+		t.Error("want nine plays of ten whole, and nine of ten without a bystander beyond the first screen")
 	}
 }
 
-// Do not tune the rules on these scenes: they show how the rules do on attacks that nobody has foreseen.
+// A host who taps a few pictures must get the whole attack, and see at once who does not belong to it.
+func TestScenesWithAnAttack(t *testing.T) {
+	t.Parallel()
+	checkAttacks(t, slices.Concat(scenes.Attacks(), scenes.MisleadingAttacks()))
+}
+
+// These scenes were written without knowledge of the rules. Do not tune the rules on them.
 func TestScenesThatAreHeldOut(t *testing.T) {
 	t.Parallel()
-	if scoreAttacks(t, scenes.HeldOutAttacks()) < 0.9 {
-		t.Error("want nine plays of ten")
+	checkAttacks(t, scenes.HeldOutAttacks())
+}
+
+// Bystanders may share the vandal's party. In a small one, all have a picture. In a large one, they must come first.
+func TestScenesWithBystanders(t *testing.T) {
+	for _, attack := range scenes.WithBystanders() {
+		for seed := range uint64(seedsPerScene) {
+			o := attack.Play(seed + 1)
+			chosen, held := chosenPictures(o)
+			ranks := bystanderRanks(o, chosen)
+			areFirst := len(ranks) == 0 || slices.Max(ranks) < len(ranks)
+			if held < 1 || len(usersIn(chosen)) > smallPartyMax && !areFirst {
+				t.Errorf("%s, seed %d: the pictures hold %.2f of it, and the bystanders have the ranks %v",
+					attack.Name, seed+1, held, ranks)
+			}
+		}
 	}
 }
 

@@ -31,6 +31,10 @@ const (
 type Changes interface {
 	// Changes returns the public placements in a valid rectangle and a period, in time order.
 	Changes(ctx context.Context, rect board.Rect, sinceMs, untilMs int64) ([]board.TileChange, error)
+	// ChangesBy is like Changes for some users. If there are too many, it returns a part of each user's placements.
+	ChangesBy(
+		ctx context.Context, users []board.UserID, rect board.Rect, sinceMs, untilMs int64,
+	) ([]board.TileChange, error)
 	// ChangesWithoutRemoval is like Changes, but also returns what one removal has hidden.
 	ChangesWithoutRemoval(
 		ctx context.Context, removal string, rect board.Rect, sinceMs, untilMs int64,

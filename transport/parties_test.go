@@ -43,3 +43,42 @@ func TestAReportShowsEachPartysOwnTiles(t *testing.T) {
 	onStamp := p.do("POST", "/api/v1/reports", `{"x":2,"y":2,"reason":"picture"}`, contentJSON, p.guests[0])
 	wantStatus(t, "a report of the stamp", onStamp, 409)
 }
+
+// Before a ban, the host must see each person's own tiles, and nobody else's.
+func TestEachPersonHasAPictureOfTheirOwn(t *testing.T) {
+	p := startParty(t)
+	p.scribble(7, 10)
+	p.scribble(8, 11)
+	all := p.pictures("report=" + p.report(0, 10, 3))
+	column := func(x int) board.Rect { return board.Rect{X: x, Width: 1, Height: 6} }
+	rects := map[board.UserID]board.Rect{}
+	for _, person := range all[0].People {
+		rects[person.User] = person.Rect
+	}
+	if len(rects) != 2 || rects["Guest7"] != column(10) || rects["Guest8"] != column(11) {
+		t.Errorf("the people of the small party have painted %v, want a line for each of two", rects)
+	}
+	if flag := all[1]; flag.Names != partyGuests || flag.People != nil {
+		t.Errorf("the flag has %d names and %d pictures, want a large party without any", flag.Names, len(flag.People))
+	}
+
+	var got []moderation.PersonPicture
+	const body = `{"users":["Guest8","Guest11","Guest2"],"rect":{"x":10,"y":0,"width":2,"height":6},"since_ms":1}`
+	decodeOK(t, p.admin("POST", "/admin/v1/pictures", body), &got)
+	want := map[board.UserID][]int{
+		"Guest11": {}, // has painted only outside the rectangle
+		"Guest2":  {0, flagColour, 1, flagColour},
+		"Guest8":  {0, black, 1, black, 2, black, 3, black, 4, black, 5, black},
+	}
+	if len(got) != len(want) || got[0].ID != "Guest11" {
+		t.Fatalf("got %+v, want three pictures, the empty one first", got)
+	}
+	for _, picture := range got {
+		if !slices.Equal(picture.Tiles, want[picture.ID]) {
+			t.Errorf("%s has the tiles %v, want %v", picture.ID, picture.Tiles, want[picture.ID])
+		}
+	}
+	for _, bad := range []string{`{"users":[],"since_ms":1}`, `{"users":["Guest2"]}`} {
+		wantStatus(t, bad, p.admin("POST", "/admin/v1/pictures", bad), 400)
+	}
+}

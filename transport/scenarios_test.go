@@ -125,6 +125,7 @@ var scenarios = []scenario{
 	{moderator, "PUT /settings", `{"base":{version},"patch":{"protected":[{"x":50,"y":50,"width":1,"height":1}]}}`, 200},
 	{moderator, "GET /painters?rect=0,0,5,5", "", 200},
 	{moderator, "GET /parties?report=none", "", 409},
+	{moderator, "POST /pictures", `{"users":["bob"],"since_ms":7}`, 200},
 	{moderator, "GET /raid?placement=1,2,3", "", 409},
 	{moderator, "GET /activity", "", 200},
 	{moderator, "GET /timing", "", 200},

@@ -25,6 +25,32 @@ var errTooManyChanges = fmt.Errorf(
 func Changes(
 	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
 ) ([]board.TileChange, error) {
+	return changesIf(ctx, st, jobs, rect, func(c board.TileChange) bool { return sinceMs <= c.AtMs && c.AtMs <= untilMs })
+}
+
+// ChangesBy is like Changes for some users, but never refuses. The users have equal shares of changesMax,
+// and it leaves out the placements beyond a user's share.
+func ChangesBy(
+	ctx context.Context, st history.Reader, jobs []store.Job, users []board.UserID,
+	rect board.Rect, sinceMs, untilMs int64,
+) ([]board.TileChange, error) {
+	room := map[board.UserID]int{}
+	for _, user := range users {
+		room[user] = changesMax / len(users)
+	}
+	return changesIf(ctx, st, jobs, rect, func(c board.TileChange) bool {
+		if room[c.User] == 0 || c.AtMs < sinceMs || c.AtMs > untilMs {
+			return false
+		}
+		room[c.User]--
+		return true
+	})
+}
+
+// changesIf returns the players' public placements in a rectangle for which a condition holds, in time order.
+func changesIf(
+	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, isWanted func(board.TileChange) bool,
+) ([]board.TileChange, error) {
 	blocks, err := history.BlocksOf(ctx, st, rect)
 	if err != nil {
 		return nil, err
@@ -49,7 +75,7 @@ func Changes(
 					change.Covers = previous.User != p.User && previous.Colour != p.Colour
 				}
 				shown[change.Tile] = change
-				if history.InUserHistory(p) && sinceMs <= p.AtMs && p.AtMs <= untilMs {
+				if history.InUserHistory(p) && isWanted(change) {
 					changes = append(changes, change)
 				}
 			}

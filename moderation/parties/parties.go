@@ -1,12 +1,13 @@
 // Package parties sorts the placements around a tile into parties: people who have painted one thing together.
 // It does not know what a picture shows, and so it never says who is right (ADR 0047). It does no I/O.
 //
-// Begin with Split, which takes four steps:
+// The result is only a proposal. The host sees each person's own tiles before a ban, and leaves bystanders out.
+// So the rules only have to keep a raid together, and apart from the art below it.
 //
-//	traits.go   describes each placement: where, when, in which colour, and over what
-//	stints.go   cuts each person's placements where the person has turned to something else
-//	cluster.go  groups the stints that have similar traits
-//	join.go     joins the groups that are parts of one drawing
+//	parties.go   Split, where to begin
+//	links.go     finds the pairs of placements that look like parts of one drawing
+//	sets.go      joins such pairs, and counts who has painted over whom
+//	outliers.go  orders a party's people by how much they differ from the rest
 //
 // moderation/scenes_test.go judges the result by simulated events.
 package parties
@@ -18,23 +19,17 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-const (
-	// spotTiles is how far the spot reaches from the lead. It also includes the area of the lead's party.
-	spotTiles = 12
-	// turnMinMs stands in for a shorter cooldown.
-	turnMinMs = 5000
-)
+// spotTiles is how far the spot reaches from the lead: as far as a word that several people have written.
+// The spot also includes the area of the lead's party.
+const spotTiles = 32
 
 // Spot is what is known about the surroundings of one placement, the lead.
 type Spot struct {
 	Lead       board.TileChange   // must be one of Changes
 	Changes    []board.TileChange // in time order
 	CooldownMs int64
-	Networks   map[board.UserID]string // may lack people
+	Networks   map[board.UserID]string // lacks people whose network is unknown, or has "" for them
 }
-
-// turnMs is the unit of all periods.
-func (s Spot) turnMs() int64 { return max(s.CooldownMs, turnMinMs) }
 
 // Party is the placements of people who have painted one thing. Somebody who has painted two things is in two parties.
 type Party struct {
@@ -46,69 +41,72 @@ type Party struct {
 // Split returns the parties that have painted at the spot. The lead's party is first.
 // The others follow by how much they have painted near the lead.
 func Split(spot Spot) []Party {
-	traits := newTraits()
-	marks := traits.describe(spot)
-	stints := cutIntoStints(marks, traits, spot.turnMs())
-	for _, s := range stints {
-		s.traits = traits.ofStint(s.marks, spot)
+	placements := describe(spot.Changes)
+	sets := newSets(placements)
+	turnMs := max(spot.CooldownMs, turnMinMs)
+	// The links that are closest in time come first. So a raid and the art below it each grow into one set,
+	// before a shared colour links the two. By then they are rivals, and stay apart.
+	for _, rule := range rulesFor(spot) {
+		for _, l := range rule.links(placements, turnMs) {
+			a, b := sets.of(l.earlier), sets.of(l.later)
+			if a == b || areRivals(a, b) || rule.comparesColours && lookDifferent(a, b) {
+				continue
+			}
+			sets.join(a, b)
+		}
 	}
-	groups := cluster(stints, traits, spot.Lead)
-	drawings := join(groups, marks, spot)
-	lead := marks[slices.Index(spot.Changes, spot.Lead)]
-	return partiesOf(atSpot(drawings, lead))
+	lead := sets.of(slices.Index(spot.Changes, spot.Lead))
+	return partiesOf(atSpot(sets.collect(), lead, spot.Lead.Tile))
 }
 
-// atSpot returns the drawings that have a tile at the spot, in the order of Split.
-func atSpot(drawings []*drawing, lead *mark) []*drawing {
-	area := grow(rectOf(lead.Tile), spotTiles).Union(lead.drawing.rect)
-	weight := map[*drawing]float64{}
-	var others []*drawing
-	for _, d := range drawings {
-		if d == lead.drawing || !slices.ContainsFunc(d.marks, func(m *mark) bool { return area.Contains(m.Tile) }) {
+// atSpot returns the sets that have a tile at the spot, in the order of Split. lead is the set of leadTile's placement.
+func atSpot(all []*set, lead *set, leadTile board.Point) []*set {
+	const side = 2*spotTiles + 1
+	area := board.Rect{X: leadTile.X - spotTiles, Y: leadTile.Y - spotTiles, Width: side, Height: side}
+	area = area.Union(Bounds(lead.changes))
+	isInArea := func(c board.TileChange) bool { return area.Contains(c.Tile) }
+	weight := map[*set]float64{}
+	var others []*set
+	for _, s := range all {
+		if s == lead || !slices.ContainsFunc(s.changes, isInArea) {
 			continue
 		}
-		others = append(others, d)
-		for _, m := range d.marks {
-			tiles := distance(m.Tile, lead.Tile)
-			weight[d] += 1 / float64(spotTiles+tiles*tiles)
+		others = append(others, s)
+		for _, c := range s.changes {
+			dx, dy := c.Tile.X-leadTile.X, c.Tile.Y-leadTile.Y
+			weight[s] += 1 / float64(spotTiles+dx*dx+dy*dy) // the sum keeps one close tile from outweighing a drawing
 		}
 	}
-	slices.SortStableFunc(others, func(a, b *drawing) int { return cmp.Compare(weight[b], weight[a]) })
-	return slices.Insert(others, 0, lead.drawing)
+	slices.SortStableFunc(others, func(a, b *set) int { return cmp.Compare(weight[b], weight[a]) })
+	return slices.Insert(others, 0, lead)
 }
 
-func partiesOf(drawings []*drawing) []Party {
-	indexOf := map[*drawing]int{}
-	for i, d := range drawings {
-		indexOf[d] = i
+func partiesOf(listed []*set) []Party {
+	indexOf := map[*set]int{}
+	for i, s := range listed {
+		indexOf[s] = i
 	}
-	parties := make([]Party, len(drawings))
-	for i, d := range drawings {
-		party := &parties[i]
-		party.Rect = d.rect
-		for _, m := range d.marks {
-			party.Changes = append(party.Changes, m.TileChange)
-		}
-		for other := range d.covered {
-			if index, isListed := indexOf[other]; isListed && d.covers(other) {
+	parties := make([]Party, len(listed))
+	for i, s := range listed {
+		party := Party{Changes: s.changes, Rect: Bounds(s.changes)}
+		for other := range s.covered {
+			index, isListed := indexOf[other]
+			if isListed && s.covers(other) {
 				party.Covered = append(party.Covered, index)
 			}
 		}
 		slices.Sort(party.Covered)
+		parties[i] = party
 	}
 	return parties
 }
 
-func rectOf(tile board.Point) board.Rect {
-	return board.Rect{X: tile.X, Y: tile.Y, Width: 1, Height: 1}
-}
-
-// grow returns a rectangle with a margin of some tiles.
-func grow(r board.Rect, margin int) board.Rect {
-	return board.Rect{X: r.X - margin, Y: r.Y - margin, Width: r.Width + 2*margin, Height: r.Height + 2*margin}
-}
-
-// distance counts the steps from one tile to another. A step may be diagonal.
-func distance(a, b board.Point) int {
-	return max(a.X-b.X, b.X-a.X, a.Y-b.Y, b.Y-a.Y)
+// Bounds returns the smallest rectangle around some changes. The list must not be empty.
+func Bounds(changes []board.TileChange) board.Rect {
+	rectOf := func(c board.TileChange) board.Rect { return board.Rect{X: c.Tile.X, Y: c.Tile.Y, Width: 1, Height: 1} }
+	bounds := rectOf(changes[0])
+	for _, c := range changes {
+		bounds = bounds.Union(rectOf(c))
+	}
+	return bounds
 }

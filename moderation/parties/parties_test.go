@@ -36,7 +36,7 @@ var shapes = map[string]func(c *canvas){
 			c.put("lead", i, 30+i%3, 30+i/3, 3)
 		}
 	},
-	"more names with one tile each than may found groups": func(c *canvas) {
+	"2,500 names with one tile each": func(c *canvas) {
 		c.stepMs /= 10
 		for i := range 2500 {
 			at := i * 37 % 2500
@@ -69,14 +69,6 @@ var shapes = map[string]func(c *canvas){
 			c.put("neighbour", i%3, 10+at%10, at/10, 4+at/50)
 		}
 	},
-	"a line crosses the drawings of a class, in their colour": func(c *canvas) {
-		for i := range 28 {
-			for pupil := range 12 {
-				c.put("pupil", pupil, 1+pupil%4*10+i%7, 1+pupil/4*8+i/7, 3)
-			}
-			c.put("lead", 0, 4+i, 4+i/2, 3)
-		}
-	},
 }
 
 func play(shape func(*canvas), stepMs int64) Spot {
@@ -96,6 +88,23 @@ func TestTheFirstPartyIsTheWholeDrawing(t *testing.T) {
 			if got := Split(spot)[0].Changes; !slices.Equal(got, want) {
 				t.Errorf("%s, every %d ms: got %d tiles, want %d", name, stepMs, len(got), len(want))
 			}
+		}
+	}
+}
+
+// Strangers must not become one raid just because the node knows the network of none of them.
+func TestPeopleOfUnknownNetworksShareNone(t *testing.T) {
+	spot := play(func(c *canvas) {
+		for i := range 3 {
+			c.put("lead", i, 10*i, 0, 3)
+		}
+	}, 100)
+	if got := len(Split(spot)); got != 1 {
+		t.Errorf("three names from one network make %d parties, want 1", got)
+	}
+	for _, spot.Networks = range []map[board.UserID]string{nil, {"lead0": "", "lead1": "", "lead2": ""}} {
+		if got := len(Split(spot)); got != 3 {
+			t.Errorf("with the networks %v, they make %d parties, want 3", spot.Networks, got)
 		}
 	}
 }

@@ -36,6 +36,17 @@ func (o *Operator) Changes(ctx context.Context, rect board.Rect, sinceMs, untilM
 	return painters.Changes(ctx, o.node.Cached(o.node.Store), jobs, rect, sinceMs, untilMs)
 }
 
+// ChangesBy returns the public placements of some users; painters.ChangesBy has the details.
+func (o *Operator) ChangesBy(
+	ctx context.Context, users []board.UserID, rect board.Rect, sinceMs, untilMs int64,
+) ([]board.TileChange, error) {
+	jobs, err := store.ReadJobs(ctx, o.node.Store)
+	if err != nil {
+		return nil, fmt.Errorf("actors: %w", err)
+	}
+	return painters.ChangesBy(ctx, o.node.Cached(o.node.Store), jobs, users, rect, sinceMs, untilMs)
+}
+
 // ChangesWithoutRemoval returns what Changes would return if one removal had not happened. removal is the ID of that
 // bulk action. The removal must not have been undone, because the undo's jobs would refer to jobs that are left out.
 func (o *Operator) ChangesWithoutRemoval(

@@ -19,7 +19,8 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testprocess"
 )
 
-// judgedScenes has eleven attacks, a bot, a rude name, and seven peaceful scenes. Each half has some of both kinds.
+// judgedScenes begins with eleven attacks, a bot, a rude name, and seven peaceful scenes. Each ten have both kinds.
+// Four attacks with bystanders follow.
 var judgedScenes = []string{
 	"a crowd paints a skull on a defended flag, at 30 s",
 	"a flag is falsely reported, at 5 s",
@@ -42,6 +43,11 @@ var judgedScenes = []string{
 	"one of ten painters has a rude name, at 5 s",
 	"a club paints a boat over old doodles, over a weekend",
 	"three trolls take over from each other, over a weekend",
+
+	"three pupils black out a black word, at 5 s",
+	"twenty write a word, while three add whiskers to the cat, at 5 s",
+	"four draw separately on the class's sky, at 5 s",
+	"a pupil cuts CLASS to its last three letters, at 5 s",
 }
 
 // TestJudge shows reports on a phone to somebody who knows neither the desk nor the scenes, and scores what they do.
@@ -81,7 +87,7 @@ func TestJudge(t *testing.T) {
 
 func findScene(t *testing.T, name string) scene.Scene {
 	all := slices.Concat(scene.MisleadingAttacks(), scene.FalseReports(), scene.ReportsOfOnePlayer(),
-		scene.HeldOutAttacks(), scene.HeldOutFalseReports())
+		scene.HeldOutAttacks(), scene.HeldOutFalseReports(), scene.WithBystanders())
 	i := slices.IndexFunc(all, func(sc scene.Scene) bool { return sc.Name == name })
 	if i < 0 {
 		t.Fatalf("no scene is named %q", name)

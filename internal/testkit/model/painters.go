@@ -59,6 +59,32 @@ func (g *game) readParties(got, want *lines) {
 	}
 }
 
+// readPictures compares the picture that the desk shows before it bans the player who has painted last.
+func (g *game) readPictures(got, want *lines) {
+	writes := byPlayers(g.eventWrites(forever))
+	if len(writes) == 0 || !last(writes).player.existsAt(forever) {
+		return
+	}
+	const format = "the picture of %s has %v in colour %d"
+	newest := last(writes)
+	if g.shown(newest.tile, forever) != newest {
+		return
+	}
+	type picture struct {
+		User  string
+		Tiles []int
+	}
+	rect := board.Rect{X: newest.tile.X, Y: newest.tile.Y, Width: 1, Height: 1}
+	body := map[string]any{"users": []string{newest.player.name}, "rect": rect, "since_ms": 1}
+	answer := must(g.call(g.admin.Token, http.MethodPost, g.admin.URL+"/admin/v1/pictures", body))
+	for _, found := range decode[[]picture](answer) {
+		if len(found.Tiles) == 2 {
+			got.add(format, found.User, newest.tile, found.Tiles[1])
+		}
+	}
+	want.add(format, newest.player.name, newest.tile, newest.colour)
+}
+
 // selects reports whether a query counts a player's placement.
 func selects(q board.PaintersQuery, w write) bool {
 	within := func(at, since, until int64) bool { return since <= at && (until == 0 || at <= until) }

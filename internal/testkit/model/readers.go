@@ -42,6 +42,7 @@ var readers = []reader{
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
 	{"parties", (*game).readParties},
+	{"pictures", (*game).readPictures},
 	{"upgrade", (*game).readUpgrade},
 	{"timing", (*game).readTiming},
 	{"projector", (*game).readProjector},

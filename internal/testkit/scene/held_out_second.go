@@ -1,7 +1,7 @@
 package scene
 
 // A model wrote this second set of held-out scenes without seeing the rules that split painters into parties.
-// The author of those rules had not read it. Do not tune the rules to these scenes, nor the scenes to the rules.
+// Do not tune the rules to these scenes, nor the scenes to the rules.
 
 var (
 	halfMinute = pace{name: "at 30 s", cooldown: 30 * second}

@@ -9,7 +9,7 @@ import (
 
 // A scene that lacks its report, or that no real board allows, would make the desk's figures meaningless.
 func TestScenesAreReportedAndKeepTheirCooldown(t *testing.T) {
-	attacks := slices.Concat(MisleadingAttacks(), HeldOutAttacks())
+	attacks := slices.Concat(MisleadingAttacks(), HeldOutAttacks(), WithBystanders())
 	for i, sc := range slices.Concat(attacks, FalseReports(), HeldOutFalseReports(), ReportsOfOnePlayer()) {
 		for seed := uint64(1); seed <= 5; seed++ {
 			o := sc.Play(seed)

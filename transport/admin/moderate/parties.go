@@ -46,4 +46,7 @@ func nameParty(n naming.Namer, party *moderation.Party) {
 	for i := range party.Sample {
 		n.User(&party.Sample[i])
 	}
+	for i := range party.People {
+		namePicture(n, &party.People[i])
+	}
 }

@@ -25,7 +25,7 @@ type Extent interface {
 	ClipToExtent(ctx context.Context, r board.Rect) (board.Rect, error)
 }
 
-// Removals starts, shows and undoes removals.
+// Removals starts, shows and undoes removals. It also shows the people whom one would hit.
 type Removals struct {
 	Moderation *moderation.Service
 	Board      Board
@@ -38,6 +38,7 @@ type Removals struct {
 func (h *Removals) Routes() []route.Route {
 	return []route.Route{
 		{Method: "POST", Path: "/removals", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.postRemoval},
+		{Method: "POST", Path: "/pictures", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.postPictures},
 		{Method: "GET", Path: "/removals/{id}", Role: route.Moderator, Handle: h.getRemoval},
 		{
 			Method: "POST", Path: "/removals/{id}/undo", Role: route.Moderator,
