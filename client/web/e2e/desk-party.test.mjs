@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  checkDesk, confirmStep, countTaps, entry, highlighted, openWithRole, picture, pollFor, press, section, tab,
-  taskShare, tilesOf, touch, waitVisible,
+  checkDesk, confirmStep, countTaps, entry, highlighted, openWithRole, person, picture, pollFor, press, section,
+  seeEverybody, tab, taskShare, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import {
   adminApi, api, check, ignoreFaults, open, PHONE, placeAs, sendAs, settings, shot, SOON_MS, tokens, until, waitIdle,
@@ -112,6 +112,7 @@ check("nothing is chosen in advance, and the preview warns before the whole part
   await waitVisible(host, /12 of 13 active painters\. It changes \d+ of \d+ tiles/, ".desk-pinned");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
   await checkDesk(host, "party-large");
+  await seeEverybody(host);
   await host.getByLabel("Reason").press("Enter");
   await pressHighlighted(); // Cancel would be disabled if Enter had confirmed
   await entry(host, "scribble").waitFor();
@@ -130,6 +131,9 @@ check("the warning follows the plan, and names only the large share", async () =
   await press(host, "Ban…");
   await waitVisible(host, "Ban 4 people?");
   assert.deepEqual(await highlighted(host), ["Cancel"]);
+  await touch(host, person(host, "Ben", ".desk-people"));
+  await waitVisible(host, "Ban Ana, Cleo, and Dev?");
+  await checkDesk(host, "party-ban-only");
   await press(host, "Cancel");
   await placeAs("Ana", 50, 30, 9);
   for (const tile of tilesOf({ x: 50, y: 31, width: 5, height: 4 })) await placeAs("Ben", ...tile, 9);

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import {
-  checkDesk, checkLayout, coloursOf, confirmStep, entry, lookAt, openWithRole, picture, pollFor, press, tab, tilesOf,
-  touch, waitVisible,
+  checkDesk, checkLayout, coloursOf, confirmStep, entry, lookAt, openWithRole, person, picture, pollFor, press,
+  seeEverybody, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, PHONE, placeAs, sendAs, shot, tokens, until } from "./harness.mjs";
 import { setLanguage } from "./panels.mjs";
@@ -104,9 +104,7 @@ check("the desk warns only if an unticked picture can lose tiles, and a spared p
   await warning.waitFor();
   await checkDesk(host, "pictures-warning");
   await touch(host, picture(host, "Bob"));
-  await press(host, "Check the names…");
-  await touch(host, host.getByRole("checkbox", { name: "Ann" }));
-  await press(host, "Preview");
+  await touch(host, person(host, "Ann"));
   await waitVisible(host, "12 tiles will change");
   await confirmStep(host);
   await waitVisible(host, "No open reports");
@@ -118,15 +116,63 @@ check("a report on a cleaned tile shows the drawing too, and the host can spare 
   await openReport("Ada", 153, 22);
   assert.equal(await tilesIn(picture(host, "Cleo")), 6);
   await touch(host, picture(host, "3 people"));
-  await press(host, "Check the names…");
-  await touch(host, entry(host, "Tim").getByRole("checkbox"));
-  await press(host, "Preview");
+  await touch(host, person(host, "Tim"));
   await touch(host, host.getByLabel("Also ban 2 people for 12 hr"));
+  await person(host, "Tim", ".desk-people").getByText("left out").waitFor();
+  await seeEverybody(host);
   await host.getByLabel("How long").selectOption({ label: "1 hr" });
   await waitVisible(host, "Also ban 2 people for 1 hr", ".desk-pinned");
   await confirmStep(host);
   assert.deepEqual(await bannedUsers(), ["Grim", "Snarl"]);
   await waitVisible(host, "No open reports");
+});
+
+check("a small party shows everybody's own tiles from the start, and a tap chooses one of them", async () => {
+  const bar = { x: 150, y: 80, width: 9, height: 3 };
+  const isWord = ([x]) => x % 2 === 0;
+  await paint(["Max"], tilesOf(bar).filter(isWord), BLACK);
+  await paint(["Lea", "Ben", "Eva"], tilesOf(bar).filter((tile) => !isWord(tile)), BLACK);
+  await openReport("Ada", 150, 80);
+  assert.match(await picture(host, "4 people").innerText(), /^1/);
+  const pictures = await Promise.all(["Max", "Lea", "Ben", "Eva"].map((name) => {
+    return person(host, name).locator("canvas").evaluate((canvas) => canvas.toDataURL());
+  }));
+  assert.equal(new Set(pictures).size, 4);
+  await checkDesk(host, "pictures-small-party");
+  await person(host, "Max").getByRole("checkbox").press("Space");
+  await waitVisible(host, "15 tiles will change");
+  await touch(host, host.getByLabel("Also ban 1 person"));
+  await waitVisible(host, "Ticked: 1 of 4");
+  await seeEverybody(host);
+  assert.equal(await host.locator(".desk-person mark").count(), 0, "nobody differs from the rest");
+  await checkDesk(host, "pictures-before-ban");
+  await confirmStep(host);
+  assert.deepEqual(await bannedUsers(), ["Grim", "Max", "Snarl"]);
+  await until(async () => (await coloursOf(bar)).filter((colour) => colour === BLACK).length === 12);
+});
+
+check("in a large party a bystander comes first, and a ban waits until everybody has been on screen", async () => {
+  const raiders = Array.from({ length: 30 }, (_, i) => `Raider ${"abcde"[i % 5]}${"fghjkm"[i % 6]}`);
+  const [block, whisker] = [{ x: 100, y: 80, width: 10, height: 6 }, { x: 110, y: 82, width: 14, height: 1 }];
+  await paint([...raiders, "Wanda"], [], BLACK); // they sign in first, so that they all paint at one time
+  await paint(raiders, tilesOf(block), BLACK);
+  await paint(["Wanda"], tilesOf(whisker), BLACK);
+  await openReport("Eva", 101, 81);
+  await touch(host, picture(host, "31 people"));
+  await touch(host, host.getByLabel("Also ban 31 people"));
+  await waitVisible(host, "Whole board");
+  await waitVisible(host, "Scroll through all pictures");
+  assert.ok(await host.getByRole("button", { name: "Remove and ban" }).isDisabled());
+  const first = host.locator(".desk-people .desk-person").first();
+  assert.match(await first.innerText(), /Wanda\s+other/);
+  await touch(host, first);
+  await waitVisible(host, "Also ban 30 people");
+  await checkDesk(host, "pictures-bystander");
+  await seeEverybody(host);
+  await confirmStep(host);
+  assert.deepEqual(await bannedUsers(), ["Grim", "Max", "Snarl", ...raiders].sort());
+  await waitPlain(block, BLANK);
+  await waitPlain(whisker, BLACK);
 });
 
 check("an outline goes with its filling, and a tap or Enter adds the painter of what is left", async () => {

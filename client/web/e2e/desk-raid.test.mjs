@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import {
   checkDesk, closePages, confirmStep, countTaps, drag, entry, highlighted, lookAt, openWithRole, picture, pollFor,
-  press, section, tab, tilesOf, touch, waitVisible,
+  press, section, seeEverybody, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, api, check, ignoreFaults, open, PHONE, placeAs, RED, suite, tokens, until, waitPixel, WHITE } from "./harness.mjs";
 import { openPast, setLanguage } from "./panels.mjs";
@@ -60,6 +60,7 @@ async function previewRaid(page, title) {
   await touch(page, page.getByLabel("Also ban"));
   await waitVisible(page, "Whole board");
   await checkDesk(page, "raid");
+  await seeEverybody(page);
 }
 
 let host, clean;
@@ -228,12 +229,11 @@ check("of a school, only chosen names are banned", async () => {
   await checkDesk(host, "school");
   await press(host, "Tylko najnowsze (3)");
   await host.getByText(pl["desk.school"]).waitFor({ state: "detached" });
-  await press(host, `${pl["desk.chooseNames"]}…`);
-  await touch(host, host.locator(".desk-step li :checked").first());
+  await touch(host, host.locator(".desk-person").first());
+  await seeEverybody(host);
   await checkDesk(host, "members");
-  const ticked = await host.locator(".desk-step li:has(:checked) strong").allInnerTexts();
+  const ticked = await host.locator(".desk-person:has(:checked) strong").allInnerTexts();
   assert.equal(ticked.length, 2);
-  await press(host, pl["desk.preview"]);
   await waitVisible(host, pl["desk.closeNetwork"]);
   const sent = [];
   await host.route("**/desk/removals", async (route) => {
@@ -329,9 +329,8 @@ check("the filters and a report find an audience from 120 networks, and it is go
   await setRole("");
   await press(host, "Check…", host.locator(".desk-report"));
   await touch(host, picture(host, "120 people"));
-  await press(host, "Check the names…");
-  await host.locator(".desk-step h2", { hasText: "Check the names" }).waitFor();
-  await press(host, "Cancel");
+  await waitVisible(host, "Ticked: 120 of 120");
+  assert.ok(await host.isHidden(".desk-reminder"), "only a ban waits for the pictures");
   await waitVisible(host, "Also ban 120 people");
   const raided = await boardPicture();
   await confirmStep(host); // without a ban

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import {
-  checkDesk, confirmStep, entry, highlighted, openWithRole, pollFor, press, section, tab, waitVisible,
+  checkDesk, confirmStep, entry, highlighted, openWithRole, picture, pollFor, press, section, tab, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, api, check, PHONE, placeAs, sendAs, settings, tokens, until } from "./harness.mjs";
 
@@ -45,9 +45,12 @@ check("a report of a bot shows that player's timing, and a ban hits nobody else"
   await checkReport("Bot or cheating");
   await waitVisible(page, "An eager person can do this too");
   assert.deepEqual(await page.locator(".desk-timing tr:last-child td").allInnerTexts(), ["30", "5"]);
-  assert.deepEqual(await highlighted(page), []);
+  assert.deepEqual(await highlighted(page), ["Remove the drawing"]);
+  assert.ok(await page.getByRole("button", { name: "Remove the drawing" }).isDisabled(), "no button accuses the player");
   await checkDesk(page, "timing");
   await press(page, "Ban…");
+  await page.locator(".desk-latest canvas").waitFor();
+  await checkDesk(page, "ban-one");
   await confirmStep(page);
   assert.deepEqual((await adminApi("bans", "GET")).map((ban) => ban.user), ["Robo"]);
   await until(async () => (await openReports()).length === 0);
@@ -87,6 +90,19 @@ check("a report of a name shows all of it, a rename settles the report, and a ba
   await waitVisible(page, "Banned Polite");
 });
 
+check("a report of words shows who has wiped letters away, and offers no ban of the artist", async () => {
+  tokens.set("Max", (await api("/api/login/Max", { method: "POST" })).token);
+  for (const x of [0, 1]) await placeAs("Max", x, PAINTERS.indexOf("Ann"), 0);
+  await sendAs(tokens.get("Max"), "POST", "reports", { x: 4, y: PAINTERS.indexOf("Ann"), reason: "text" });
+  await checkReport("painted by Ann");
+  await waitVisible(page, "Ann", ".desk-name");
+  assert.equal(await page.locator(".desk-step").getByRole("button", { name: /^Ban/ }).count(), 0);
+  await touch(page, picture(page, "Max"));
+  await waitVisible(page, "2 tiles will change");
+  await confirmStep(page);
+  await until(async () => (await openReports()).length === 0);
+});
+
 check("a rename does not settle a report of the picture that has joined it", async () => {
   await report("Ann", "text");
   await checkReport("painted by Ann");
@@ -95,5 +111,5 @@ check("a rename does not settle a report of the picture that has joined it", asy
   await pollFor(page, entry(page, "Offensive picture"));
   assert.equal((await openReports()).length, 1);
   await checkReport("Offensive picture");
-  await waitVisible(page, "Which of these should go?");
+  await page.locator(".desk-party").first().waitFor();
 });

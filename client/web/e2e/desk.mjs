@@ -34,6 +34,8 @@ export async function waitState(page, title, state) {
 }
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
 export const picture = (page, hasText) => page.locator(".desk-party", { hasText }).first();
+/** A person's card: beside a small party, or with within = ".desk-people" among those before a ban. */
+export const person = (page, hasText, within = ".desk-members") => page.locator(`${within} .desk-person`, { hasText }).first();
 export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
 
 /** The labels of the desk's highlighted buttons that are on screen. */
@@ -67,6 +69,12 @@ export async function countTaps(page, steps) {
 export async function pressUnderMore(page, report, label) {
   await press(page, "More…", report);
   await press(page, label, page.locator(".desk-step"));
+}
+
+/** Scrolls to the last of the people's pictures, as a ban demands. */
+export async function seeEverybody(page) {
+  await page.locator(".desk-people .desk-person").last().evaluate((card) => card.scrollIntoView({ block: "center" }));
+  await page.locator(".desk-reminder").waitFor({ state: "hidden" });
 }
 
 /** Confirms the open step, and waits until it has gone. */

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import {
   checkDesk, closePages, coloursOf, confirmStep, drag, entry, fetchSettings, isPhone, lookAt, openWithRole, press,
-  pressUnderMore, section, tab, tilesOf, touch, waitVisible,
+  pressUnderMore, section, seeEverybody, tab, tilesOf, touch, waitVisible,
 } from "./desk.mjs";
 import { adminApi, check, DESKTOP, open, PHONE, placeAs, suite, until } from "./harness.mjs";
 import { fillReport, openCard, sendReport } from "./report.mjs";
@@ -84,7 +84,9 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
   for (const troll of trolls) await touch(page, entry(page, troll).getByRole("checkbox"));
   await checkDesk(page, "painters");
   await timed("preview", () => press(page, "Roll back (3)…"), () => waitVisible(page, "11 tiles will change"));
+  assert.ok(await page.isHidden(".desk-people"), "a rollback alone needs no pictures of people");
   await page.getByLabel("Also ban").selectOption({ label: "1 hr" });
+  await seeEverybody(page);
   await page.getByLabel("Reason").fill(REASON);
   await checkDesk(page, "preview");
   at = await lookAt(page, x + 4, 50, 16);
@@ -105,6 +107,7 @@ check("three trolls are banned and rolled back, tile for tile as previewed", asy
 
   for (const troll of trolls) await touch(page, entry(page, troll).getByRole("checkbox"));
   await press(page, "Ban…");
+  await seeEverybody(page);
   await page.getByLabel("How long").selectOption({ label: "1 hr" });
   await page.getByLabel("Reason").fill(REASON);
   await confirmStep(page);

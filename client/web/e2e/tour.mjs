@@ -246,6 +246,8 @@ chapter("the host's desk", async () => {
   await touch(host, host.locator(".desk-party").first());
   await host.waitForSelector(".desk-switch");
   await stop(host, "desk-rollback", ".desk-foot");
+  await touch(host, host.locator(".desk-pinned .desk-check"));
+  await stop(host, "desk-before-ban", ".desk-people");
   await host.keyboard.press("Escape");
   await tab(host, "event");
   await touch(host, host.locator("#setup-open"));

@@ -668,12 +668,39 @@ export type Party = {
     readonly since_ms: number;
     /** @description For each of users, the time of their last placement in this picture. */
     readonly last_ms: readonly number[];
+    /** @description For a party of 2 to 6 people, each one's part of the picture. */
+    readonly people?: readonly PersonPicture[];
     /** @description The indexes of the listed parties that they have painted over. */
     readonly covered?: readonly number[];
     /** @description One of them has sent the report. */
     readonly reported: boolean;
     /** @description The ID of their network, if all have joined from the same one. */
     readonly network?: string;
+};
+export type PicturesRequest = {
+    /** @description Exact names or IDs. */
+    readonly users: readonly string[];
+    readonly rect?: Rect;
+    /** @description Show their placements from this time. */
+    readonly since_ms: number;
+    /** @description Leave out the placements after this time. */
+    readonly until_ms?: number;
+};
+export type PersonPicture = {
+    /** @description The person's entry in the users of the request or of the party. */
+    readonly id: string;
+    /** @description The name. */
+    readonly user: string;
+    readonly rect?: Rect;
+    /** @description As in a Party. The users of one request have equal shares of 500,000 placements, and further ones are left out. */
+    readonly tiles: readonly number[];
+    /** @description The time of their first placement in this picture. */
+    readonly since_ms?: number;
+    /**
+     * @description Set if few of the others have painted like this person. It says nothing about guilt.
+     * @enum {string}
+     */
+    readonly differs?: "colour" | "place" | "time";
 };
 export type Raid = {
     /** @description Who made the placement. */

@@ -204,7 +204,8 @@ export class AreaTab implements Part {
     if (ticked.length > REMOVAL_USERS_MAX) return [row(warning(t("desk.tooMany", { n: REMOVAL_USERS_MAX })), clear)];
     const rollback = (ban = false) => confirmRollback(desk, ticked, this.#scope, { ban, onDone: () => this.#ticked.clear() });
     // Bans without a rollback take a request and an entry of the log each.
-    const ban = () => (ticked.length > JOB_USERS_MAX ? rollback(true) : confirmBan(desk, ticked.map((p) => p.user)));
+    const banOnly = () => confirmBan(desk, ticked.map((p) => p.user), { scope: this.#scope });
+    const ban = () => (ticked.length > JOB_USERS_MAX ? rollback(true) : banOnly());
     return [row(
       ticked.length === 1 ? nameButton(desk, ticked[0]!.user) : "",
       desk.button(`${t("desk.ban")}…`, ban),

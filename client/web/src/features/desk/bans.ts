@@ -1,14 +1,17 @@
 // Banning users and lifting bans.
 
-import { h, Refused, t, userWords } from "../../app.js";
-import type { Ban } from "../../protocol/api.gen.ts";
+import { h, Refused, setText, t, userWords } from "../../app.js";
+import type { Ban, HistoryPage } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
+import { PeopleCheck } from "./people-check.ts";
+import { personPicture, pictureOfHistory } from "./person-card.ts";
 import { MINUTE_MS } from "./schedule.ts";
+import type { Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
 import {
   byText, check, countText, duration, field, hint, item, keyed, nameList, names, NAMES_MAX, question, quoted, section,
-  select, stack, timeText, warning, type Child, type Part,
+  select, stack, timeText, type Child, type Part,
 } from "./widgets.ts";
 
 const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
@@ -16,6 +19,8 @@ const LENGTHS_MS = [10, 60, 12 * 60].map((minutes) => minutes * MINUTE_MS);
 const PERMANENT_MS = Date.UTC(3000, 0);
 /** At three bytes a character, this is the longest reason that the server accepts. */
 const REASON_CHARS_MAX = 99;
+/** The picture of one player has this many of their latest placements. */
+const LATEST_TILES = 100;
 
 export const banText = (untilMs: number) => (untilMs > PERMANENT_MS ? t("desk.bannedForGood") : t("desk.bannedUntil", { time: timeText(untilMs) }));
 
@@ -67,14 +72,12 @@ export class BanFields {
 class BanForm {
   readonly fields: BanFields;
   readonly #desk: Desk;
-  readonly #users: readonly string[];
   readonly #banned = new Set<string>();
   readonly #kept = new Map<string, number>(); // the ends of the longer bans that stayed
   readonly #shorten = new Map<string, HTMLInputElement>(); // a checkbox for each longer ban that the form shows
 
   constructor(desk: Desk, users: readonly string[]) {
     this.#desk = desk;
-    this.#users = users;
     const current = desk.load<Ban[]>(`bans?${new URLSearchParams({ active: "1", q: users.length === 1 ? users[0]! : "" })}`, (bans) => {
       const { length, reason } = this.fields;
       const active = bans.filter((b) => users.includes(b.user));
@@ -104,13 +107,13 @@ class BanForm {
     return [...banned, ...kept].join(" ");
   }
 
-  /** Bans the users. After a failure, the next call bans only those who are left. */
-  async run(): Promise<void> {
+  /** Bans some of the form's users. After a failure, the next call bans only those who are left. */
+  async run(users: readonly string[]): Promise<void> {
     const { untilMs, reason } = this.fields.read();
     this.#kept.clear();
     const failed: string[] = [];
     let why = "";
-    await Promise.all(this.#users.filter((user) => !this.#banned.has(user)).map(async (user) => {
+    await Promise.all(users.filter((user) => !this.#banned.has(user)).map(async (user) => {
       try {
         const shorten = this.#shorten.get(user)?.checked ? true : undefined;
         const inForce = await this.#desk.server.send<Pick<Ban, "until_ms">>("POST", "bans", { user, until_ms: untilMs, reason, shorten });
@@ -125,20 +128,54 @@ class BanForm {
   }
 }
 
-export function confirmBan(desk: Desk, users: readonly string[], onDone?: () => Promise<void>): void {
+interface BanOptions {
+  /** Where and when the users have painted. Several users need it, for their pictures. */
+  readonly scope?: Scope;
+  readonly onDone?: (() => Promise<void>) | undefined;
+}
+
+/** Shows the users' own tiles, and asks for the length of their ban. */
+export async function confirmBan(desk: Desk, users: readonly string[], options: BanOptions = {}): Promise<void> {
+  const people = new PeopleCheck(desk);
+  if (users.length > 1) await people.show(users, options.scope);
   const form = new BanForm(desk, users);
-  const areMany = users.length > NAMES_MAX; // the title only counts them
   const run = async () => {
-    await form.run();
-    await onDone?.();
+    await form.run(people.without(users));
+    await options.onDone?.();
     desk.showNotice("good", form.outcome);
   };
-  desk.openStep({
-    title: question(t("desk.banTitle", { users: names(users) })),
-    body: [areMany ? warning(nameList(users)) : "", hint(t("desk.banEffect")), form.fields.element],
-    risky: areMany,
+  const titleOf = (some: readonly string[]) => question(t("desk.banTitle", { users: names(some) }));
+  const closed = new AbortController();
+  const pictures = users.length > 1 ? people.element : latestTiles(desk, users[0]!);
+  const submit = desk.openStep({
+    title: titleOf(users),
+    body: [pictures, hint(t("desk.banEffect")), form.fields.element],
+    pinned: [people.reminder],
+    risky: users.length > NAMES_MAX,
     action: { label: t("desk.ban"), variant: "danger", run },
+    onClose: () => closed.abort(),
   });
+  if (users.length === 1) return;
+  const update = () => {
+    const chosen = people.without(users);
+    people.update(true);
+    setText(submit.form!.querySelector("h2")!, titleOf(chosen.length > 0 ? chosen : users));
+    submit.disabled = chosen.length === 0 || people.hasUnseen;
+  };
+  submit.form!.addEventListener("change", update);
+  people.watch(closed.signal);
+  update();
+}
+
+/** A picture of one player's latest tiles. The ban does not wait for it, so that it works while the store is slow. */
+function latestTiles(desk: Desk, user: string): HTMLElement {
+  const frame = h("div", { class: "desk-latest" });
+  const show = ({ items }: HistoryPage) => {
+    frame.append(personPicture(desk, pictureOfHistory(items)), hint(t("desk.person.latest", { user: userWords(user) })));
+  };
+  desk.server.get<HistoryPage>(`users/${encodeURIComponent(user)}/history?limit=${LATEST_TILES}`)
+    .then(show, () => frame.append(hint(t("desk.noPicture"))));
+  return frame;
 }
 
 export function liftButton(desk: Desk, user: string): HTMLElement {

@@ -7,6 +7,8 @@ import type { Desk } from "./desk.ts";
 /** The reasons of a report and of those that were merged into it. */
 export const reasonsOf = (r: Report) => new Set<string>([r.reason, ...(r.later?.match(/^\w+/gm) ?? [])]);
 
+export const reportersOf = (r: Report) => r.reporters ?? [r.reporter];
+
 /** A button that dismisses a report. Within a step, it also closes the step. */
 export function dismissButton(desk: Desk, r: Report, label = t("desk.dismissThisReport")): HTMLElement {
   return desk.button(label, async () => {

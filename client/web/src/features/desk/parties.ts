@@ -1,19 +1,21 @@
 // The step that shows one picture for each party at a spot. The moderator chooses what goes, and whether to ban.
+// For a ban, the pictures of the chosen people take the place of those of the parties.
 
 import { h, setText, t } from "../../app.js";
-import type { Painter, Painters, Parties, Party, Rect, Report } from "../../protocol/api.gen.ts";
+import type { Parties, Party, Rect, Report } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
-import { dismissButton, reasonsOf, settle } from "./close-report.ts";
+import { dismissButton, reasonsOf, reportersOf, settle } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
-import { chooseNames } from "./network-groups.ts";
 import { partyCard, type PartyCard } from "./party-card.ts";
-import { openPreview, type Plan } from "./preview.ts";
+import { PeopleCheck } from "./people-check.ts";
+import { emptyPlan, openPreview, type Plan } from "./preview.ts";
+import { painterPart, type PainterPart } from "./reasons.ts";
 import {
   JOB_USERS_MAX, planRemoval, planTilesOnly, REMOVAL_USERS_MAX, type Request, type Sanctions,
 } from "./rollback.ts";
 import { union, type Period } from "./scope.ts";
 import { codeOf, messageOf } from "./server.ts";
-import { check, hint, row, stack } from "./widgets.ts";
+import { check, hint, stack } from "./widgets.ts";
 
 /** The board shows this many tiles around the chosen pictures, so that the moderator sees what is left. */
 const MARGIN_TILES = 6;
@@ -28,16 +30,19 @@ type Lead = { readonly report: string } | { readonly removal: string } | { reado
 export const findParties = (desk: Desk, lead: Lead) => desk.server.get<Parties>(`parties?${new URLSearchParams(lead)}`);
 
 /** Opens the step for at least one party. A removal settles the report, if there is one. */
-export function showParties(desk: Desk, found: Parties, report?: Report): Promise<void> {
-  return new PartiesStep(desk, found, report).open();
+export function showParties(desk: Desk, found: Parties, report?: Report, painter?: PainterPart): Promise<void> {
+  return new PartiesStep(desk, found, report).open(painter);
 }
 
 /** Opens the step for the parties around a reported tile. */
-export function showPartiesOfReport(desk: Desk, report: Report): Promise<void> {
-  return findParties(desk, { report: report.id }).then(
-    (found) => showParties(desk, found, report),
-    (err) => showSearchFailure(desk, err, report),
-  );
+export async function showPartiesOfReport(desk: Desk, report: Report): Promise<void> {
+  const painter = await painterPart(desk, report);
+  const showFailure = (err: unknown) => {
+    // A name or a timing can be judged without the pictures.
+    if (painter) desk.openStep({ title: painter.title, body: [painter.element, dismissButton(desk, report)] });
+    showSearchFailure(desk, err, report);
+  };
+  return findParties(desk, { report: report.id }).then((found) => showParties(desk, found, report, painter), showFailure);
 }
 
 function listPainters(desk: Desk, rect: Rect, period?: Period): void {
@@ -54,19 +59,19 @@ function showSearchFailure(desk: Desk, err: unknown, { x, y }: Tile): void {
 class PartiesStep {
   readonly #desk: Desk;
   readonly #report: Report | undefined;
-  readonly #leftOut: number;
+  readonly #unlisted: number;
   readonly #cards: PartyCard[] = [];
-  /** The IDs that the moderator has unticked in the list of names. */
-  readonly #spared = new Set<string>();
+  readonly #people: PeopleCheck;
   /** Taps on the board wait for each other, because the server runs only a few searches at a time. */
   #taps = Promise.resolve();
 
   readonly #advice = h("p", { class: "desk-hint desk-advice", role: "status" });
   readonly #grid = h("div", { class: "desk-parties" });
   readonly #more: HTMLElement;
+  /** All that a ban hides. */
+  readonly #choice = stack();
   readonly #warning = h("p", { class: "desk-warning", role: "alert" });
   readonly #dismiss: HTMLElement | undefined;
-  readonly #checkNames: HTMLButtonElement;
   readonly #ban = h("input", { type: "checkbox" });
   readonly #banLabel = h("span");
   readonly #banFields: BanFields;
@@ -78,27 +83,33 @@ class PartiesStep {
   constructor(desk: Desk, found: Parties, report: Report | undefined) {
     this.#desk = desk;
     this.#report = report;
-    this.#leftOut = found.left_out;
+    this.#unlisted = found.left_out;
+    this.#people = new PeopleCheck(desk, report ? reportersOf(report) : []);
     for (const [i, party] of found.parties.entries()) this.#addCard(party).element.hidden = i >= PICTURES_SHOWN;
     this.#more = desk.button(t("desk.party.more"), () => this.#showAll());
     this.#dismiss = report && dismissButton(desk, report);
-    this.#checkNames = desk.button(`${t("desk.chooseNames")}…`, () => this.#chooseNames());
+    this.#ban.addEventListener("change", () => this.#choice.parentElement!.scrollTo(0, 0));
     this.#banFields = new BanFields(desk, "ticked");
     this.#banOptions = stack(this.#banFields.element, check(this.#everywhere, t("desk.everywhere")), this.#closeOption);
   }
 
-  async open(): Promise<void> {
+  async open(painter: PainterPart | undefined): Promise<void> {
     const desk = this.#desk;
     const { placing } = desk.page;
     const { rect, since_ms } = this.#cards[0]!.party;
     const byHand = desk.button(t("desk.chooseByHand"), () => listPainters(desk, rect, { since_ms }));
-    const leftOut = this.#leftOut > 0 ? hint(t("desk.party.leftOut", { n: this.#leftOut })) : "";
+    const unlisted = this.#unlisted > 0 ? hint(t("desk.party.leftOut", { n: this.#unlisted })) : "";
+    this.#choice.append(painter?.element ?? "", this.#advice, this.#grid, this.#more, unlisted);
+    const words = (): [string, string] => (this.#ban.checked
+      ? [t("desk.party.banTitle"), t("desk.party.removeAndBan")]
+      : [painter?.title ?? t("desk.party.title"), t("desk.party.remove")]);
     this.#update();
     await openPreview(desk, {
-      words: () => [t("desk.party.title"), this.#ban.checked ? t("desk.party.removeAndBan") : t("desk.party.remove")],
+      words,
       isQuestion: true,
-      above: [this.#advice, this.#grid, this.#more, leftOut],
-      controls: [this.#banOptions, row(this.#checkNames, byHand)],
+      above: [this.#choice, this.#people.element],
+      people: { check: this.#people, isBan: () => this.#ban.checked },
+      controls: [this.#banOptions, byHand],
       pinned: { warning: this.#warning, controls: [check(this.#ban, this.#banLabel), this.#dismiss ?? ""] },
       key: () => [this.#users, this.#chosen.length > 0 && this.#scope, this.#ban.checked, this.#everywhere.checked],
       plan: () => this.#plan(),
@@ -107,6 +118,7 @@ class PartiesStep {
     });
     placing.onPick = (tile) => {
       const seen = this.#request;
+      if (this.#ban.checked) this.#ban.click(); // the answer appears among the parties' pictures
       this.#taps = this.#taps.then(() => this.#addPainter(tile, seen)).catch((e) => showSearchFailure(desk, e, tile));
     };
   }
@@ -116,17 +128,27 @@ class PartiesStep {
   }
 
   get #members(): string[] {
-    return [...new Set(this.#chosen.flatMap((party) => party.users))];
+    return [...new Set(this.#chosen.flatMap((party) => party.users))].slice(0, REMOVAL_USERS_MAX);
   }
 
   get #users(): string[] {
-    return this.#members.filter((id) => !this.#spared.has(id)).slice(0, REMOVAL_USERS_MAX);
+    return this.#people.without(this.#members);
   }
 
-  /** The users without moderators and hosts, whom a removal leaves out. */
-  get #players(): string[] {
+  /** The members without moderators and hosts, whom a removal leaves out. */
+  get #bannable(): string[] {
     const staff = new Set(this.#chosen.flatMap((party) => party.staff ?? []));
-    return this.#users.filter((id) => !staff.has(id));
+    return this.#members.filter((id) => !staff.has(id));
+  }
+
+  get #players(): string[] {
+    return this.#people.without(this.#bannable);
+  }
+
+  /** The people whose own pictures the step shows. Without a ban, those of a small party are already beside it. */
+  get #pictured(): string[] {
+    if (this.#ban.checked) return this.#bannable;
+    return this.#chosen.some(isLarge) ? this.#members : [];
   }
 
   /** The area and the period of the chosen pictures. At least one must be chosen. */
@@ -170,6 +192,19 @@ class PartiesStep {
 
   #addCard(party: Party): PartyCard {
     const card = partyCard(this.#desk, party, this.#cards.length);
+    const { leftOut } = this.#people;
+    card.box.addEventListener("change", () => {
+      if (card.box.checked) for (const id of party.users) leftOut.delete(id);
+    });
+    for (const { id, box } of card.members) {
+      box.addEventListener("change", () => {
+        // A tap on a member of an unticked party chooses only that person.
+        const others = card.box.checked ? [] : party.users.filter((user) => !this.#users.includes(user));
+        for (const other of others) leftOut.add(other);
+        card.box.checked = true;
+        leftOut[box.checked ? "delete" : "add"](id);
+      });
+    }
     this.#cards.push(card);
     this.#grid.append(card.element);
     return card;
@@ -183,16 +218,16 @@ class PartiesStep {
 
   /** Adapts the controls to what is chosen. */
   #update(): void {
+    for (const card of this.#cards) this.#updateTicks(card);
     const n = this.#players.length;
     const isEmpty = this.#chosen.length === 0;
     setText(this.#advice, isEmpty ? t("desk.party.advice") : t("desk.party.tapRest"));
     const length = this.#banFields.lengthText;
     setText(this.#banLabel, n === 0 ? t("desk.party.banNobody") : t("desk.party.ban", { n, length }));
-    this.#ban.disabled = n === 0;
-    this.#ban.checked &&= n > 0;
+    this.#ban.disabled = n === 0 && !this.#ban.checked;
+    this.#choice.hidden = this.#ban.checked;
     this.#banOptions.hidden = !this.#ban.checked;
     this.#closeOption.hidden = !this.#network;
-    this.#checkNames.hidden = isEmpty;
     if (this.#dismiss) this.#dismiss.hidden = !isEmpty;
     const alsoHit = this.#alsoHit;
     const numbers = alsoHit.map((card) => this.#cards.indexOf(card) + 1).join(", ");
@@ -202,29 +237,31 @@ class PartiesStep {
     this.#more.hidden = this.#cards.every((card) => !card.element.hidden);
   }
 
+  /** A card shows who is left out. It loses its tick if that is everybody, unless the people's own pictures are open. */
+  #updateTicks({ party, box, members }: PartyCard): void {
+    const kept = this.#people.without(party.users);
+    if (kept.length === 0 && !isLarge(party) && !this.#ban.checked) box.checked = false;
+    box.indeterminate = box.checked && kept.length < party.users.length;
+    for (const member of members) member.box.checked = box.checked && kept.includes(member.id);
+  }
+
   async #plan(): Promise<Plan> {
     const desk = this.#desk;
+    await this.#people.show(this.#pictured, this.#chosen.length > 0 ? this.#scope : undefined);
     const request = this.#request;
-    if (!request) return this.#emptyPlan();
+    if (!request) return emptyPlan(withMargin(desk, this.#cards[0]!.party.rect));
     const { rect } = this.#scope;
     const plan = this.#ban.checked
       ? await planRemoval(desk, request, () => this.#sanctions())
       : await planTilesOnly(desk, request, this.#players);
     const { run } = plan;
-    const cut = request.users.length === REMOVAL_USERS_MAX ? hint(t("desk.crowdCut", { n: REMOVAL_USERS_MAX })) : "";
+    const cut = this.#members.length === REMOVAL_USERS_MAX ? hint(t("desk.crowdCut", { n: REMOVAL_USERS_MAX })) : "";
     return {
       ...plan,
       view: withMargin(desk, rect),
       summary: [...plan.summary, cut],
       run: run && (() => run().then((rollback) => this.#settleReport(rollback))),
     };
-  }
-
-  /** Shows the spot as it is, and changes nothing. */
-  #emptyPlan(): Plan {
-    const area = withMargin(this.#desk, this.#cards[0]!.party.rect);
-    const result = { tiles: 0, picture: area };
-    return { ...result, area, summary: [], run: null, repeat: () => Promise.resolve(result) };
   }
 
   #sanctions(): Sanctions {
@@ -237,7 +274,7 @@ class PartiesStep {
   async #settleReport(rollback: string | void): Promise<void> {
     const report = this.#report;
     if (!report || !rollback) return;
-    // Without the reason "picture", the moderator has seen the name first. So "text" stands for painted words.
+    // The moderator has seen the name above the pictures. So without the reason "picture", "text" means painted words.
     const drawing = reasonsOf(report).has("picture") ? "picture" : "text";
     await settle(this.#desk, report.id, [drawing, "other"], rollback);
   }
@@ -256,28 +293,16 @@ class PartiesStep {
     }
     const keyOf = ({ users, since_ms, rect }: Party) => JSON.stringify([users, since_ms, rect]);
     const card = this.#cards.find((known) => keyOf(known.party) === keyOf(party)) ?? this.#addCard(party);
-    this.#spared.delete(party.users[0]!);
     card.element.hidden = false;
     card.box.checked = true;
+    this.#ban.checked = false; // the moderator has to see the new picture
     card.box.dispatchEvent(new Event("change", { bubbles: true }));
     card.element.scrollIntoView({ block: "nearest" });
   }
-
-  /** Lists the chosen people, so that the moderator can spare some. */
-  async #chooseNames(): Promise<void> {
-    const { rect: { x, y, width, height }, since_ms } = this.#scope;
-    const query = `rect=${[x, y, width, height].join()}&since_ms=${since_ms}&limit=${REMOVAL_USERS_MAX}`;
-    const { people } = await this.#desk.server.get<Painters>(`painters?${query}`);
-    const idOf = (p: Painter) => p.id ?? p.user;
-    const ids = new Set(this.#members);
-    const members = people.filter((p) => ids.has(idOf(p)));
-    chooseNames(this.#desk, members, members.filter((p) => !this.#spared.has(idOf(p))), (ticked) => {
-      for (const p of members) this.#spared.add(idOf(p));
-      for (const p of ticked) this.#spared.delete(idOf(p));
-      return this.open();
-    });
-  }
 }
+
+/** A large party comes without the pictures of its people. */
+const isLarge = (party: Party) => party.names > 1 && !party.people;
 
 /** Whether a rollback takes one painter's placement from a tile. */
 function removes({ users, rect, since_ms }: Request, painter: Party, tile: Tile): boolean {

@@ -1,9 +1,11 @@
 // One party's card: a picture of only their tiles, facts about them, and a tick box.
+// A small party also has a card for each of its people.
 
 import { agoWords, h, setText, t, userWords } from "../../app.js";
 import { keepDrawn } from "../../engine/canvas.ts";
 import type { Party } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
+import { personCards, type PersonCard } from "./person-card.ts";
 
 /** A picture is at least this many tiles wide and high, so that one tile does not look like a large square. */
 const PICTURE_TILES_MIN = 12;
@@ -13,6 +15,8 @@ const COVERED_SHOWN = 3;
 export interface PartyCard {
   readonly party: Party;
   readonly box: HTMLInputElement;
+  /** Empty unless the party is small. */
+  readonly members: readonly PersonCard[];
   readonly element: HTMLElement;
   /** Updates the lines that name other cards. They leave out hidden cards. */
   referTo(cards: readonly PartyCard[]): void;
@@ -25,13 +29,13 @@ export function partyCard(desk: Desk, party: Party, index: number): PartyCard {
   const users = new Set(party.users);
   const hasSamePeople = (other: Party) => other.names === party.names && other.users.every((id) => users.has(id));
   const referTo = (cards: readonly PartyCard[]) => {
-    const twin = cards.findIndex((card, i) => i !== index && !card.element.hidden && hasSamePeople(card.party));
+    const twin = cards.findIndex((other, i) => i !== index && !other.element.hidden && hasSamePeople(other.party));
     setText(samePeople, twin >= 0 && party.names > 1 ? t("desk.party.samePeople", { number: twin + 1 }) : "");
     const covered = (party.covered ?? []).filter((i) => !cards[i]!.element.hidden);
     const numbers = covered.slice(0, COVERED_SHOWN).map((i) => i + 1).join(", ");
     setText(paintedOver, numbers && t("desk.party.covered", { numbers }));
   };
-  const element = h("label", { class: "desk-party" },
+  const card = h("label", { class: "desk-party" },
     box,
     h("b", {}, String(index + 1)),
     picture(desk, party),
@@ -41,7 +45,10 @@ export function partyCard(desk: Desk, party: Party, index: number): PartyCard {
     h("span", {}, t("desk.party.began", { ago: agoWords(desk.nowMs - party.since_ms) })),
     paintedOver,
   );
-  return { party, box, element, referTo };
+  const members = personCards(desk, party.people ?? []);
+  const people = h("div", { class: "desk-members" }, ...members.map((member) => member.element));
+  const element = members.length > 0 ? h("div", { class: "desk-small-party" }, card, people) : card;
+  return { party, box, members, element, referTo };
 }
 
 /** Draws the party's tiles. All other pixels stay transparent. */

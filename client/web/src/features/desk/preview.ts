@@ -6,6 +6,7 @@ import type { EventEffect, Rect, RemovalSize } from "../../protocol/api.gen.ts";
 import { followCloseUp } from "./close-up.ts";
 import type { Desk } from "./desk.ts";
 import type { Marks, Picture } from "./overlay.ts";
+import type { PeopleCheck } from "./people-check.ts";
 import { isWholeBoard, union, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
 import { question, row, stack, type Child } from "./widgets.ts";
@@ -44,6 +45,12 @@ export interface Plan extends Result {
   readonly run: (() => Promise<string | void>) | null;
 }
 
+/** A plan that shows an area as it is, and changes nothing. */
+export function emptyPlan(area: Rect): Plan {
+  const result = { tiles: 0, picture: area };
+  return { ...result, area, summary: [], run: null, repeat: () => Promise.resolve(result) };
+}
+
 interface Preview {
   /** Returns the heading, and the label of the button that confirms. They may depend on the controls. */
   words(): readonly [title: string, label: string];
@@ -53,6 +60,8 @@ interface Preview {
   readonly controls?: readonly Child[];
   /** What stays in sight while a long step scrolls. The warning about the size and the switch then do so too. */
   readonly pinned?: { readonly warning: Child; readonly controls: readonly Child[] };
+  /** The pictures of those whom the action hits, somewhere in above. A ban waits until they have been on screen. */
+  readonly people?: { readonly check: PeopleCheck; isBan(): boolean };
   /** The step is risky even if its plan is not large. */
   readonly risky?: boolean | undefined;
   /** Returns the values of the controls on which the plan depends. */
@@ -65,7 +74,7 @@ interface Preview {
 
 /** Opens a preview, unless it has neither an effect nor controls that could give it one. It can be confirmed only while it shows its current plan. */
 export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
-  const { above = [], controls = [], pinned } = preview;
+  const { above = [], controls = [], pinned, people } = preview;
   const asQuestion = (title: string) => (preview.isQuestion ? title : question(title));
   let plan = await preview.plan();
   if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"), ...eventLines(plan));
@@ -77,6 +86,12 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
   const pictureSwitch = beforeAfter(desk, marks, listening.signal);
   let stopCloseUp = () => {};
   listening.signal.addEventListener("abort", () => stopCloseUp());
+  let isPlanCurrent = true;
+  const updateSubmit = () => {
+    people?.check.update(people.isBan());
+    const mustWait = people !== undefined && people.isBan() && people.check.hasUnseen;
+    submit.disabled = !isPlanCurrent || plan.run === null || mustWait;
+  };
   const show = (image: ImageBitmap | undefined) => {
     const area = isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
     const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(area); // otherwise the camera stays where the moderator has moved it
@@ -91,13 +106,15 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     if (isNewArea) desk.overlay.frame(viewOf(desk, plan, image) ?? area);
     showSize(sizeWarning, plan.size);
     desk.setRisky(Boolean(preview.risky || plan.size?.large));
-    submit.disabled = plan.run === null;
+    isPlanCurrent = true;
+    updateSubmit();
   };
   let requests = 0;
   const replan = async () => {
     const request = ++requests;
     const isCurrent = () => request === requests && !listening.signal.aborted;
-    submit.disabled = true;
+    isPlanCurrent = false;
+    updateSubmit();
     try {
       const next = await preview.plan();
       const image = await decode(next);
@@ -117,19 +134,24 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     const before = key;
     key = JSON.stringify(preview.key?.());
     if (key !== before) void replan();
+    updateSubmit();
   };
   const [title, label] = preview.words();
   desk.page.placing.select(null);
   const submit = desk.openStep({
     title: asQuestion(title),
     body: [pinned ? "" : sizeWarning, ...above, result, stack(...controls)],
-    pinned: pinned ? [sizeWarning, pinned.warning, row(...pinned.controls, pictureSwitch.element)] : [],
+    pinned: [
+      ...(pinned ? [sizeWarning, pinned.warning, row(...pinned.controls, pictureSwitch.element)] : []),
+      people?.check.reminder ?? "",
+    ],
     marks,
     action: { label, variant: "danger", run: () => plan.run?.() },
     onClose: () => listening.abort(),
   });
   listening.signal.addEventListener("abort", () => preview.onClose?.());
   submit.form!.addEventListener("change", change);
+  people?.check.watch(listening.signal);
   show(firstImage);
 }
 

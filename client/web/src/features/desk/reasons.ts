@@ -1,50 +1,44 @@
-// Where the report of a name or of a bot leads. Both are about one player, and not about the drawing around the tile.
+// What the report of a name or of a bot adds above the pictures. Both are about the painter of the reported tile.
 
 import { h, t } from "../../app.js";
 import { isAnonymous, isErased } from "../../page/base/names.ts";
 import type { HistoryPage, Report } from "../../protocol/api.gen.ts";
 import { confirmBan } from "./bans.ts";
-import { dismissButton, reasonsOf, settle } from "./close-report.ts";
+import { reasonsOf, settle } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
 import { confirmRename } from "./person.ts";
-import { openTiming } from "./timing.ts";
-import { hint, row } from "./widgets.ts";
+import { timingView } from "./timing.ts";
+import { hint, stack } from "./widgets.ts";
 
-/**
- * Returns the main button for a report about a tile's painter. It returns null if the report is about a group,
- * or if somebody has reported the picture. openDrawing opens the screen for an offensive picture.
- */
-export function painterButton(desk: Desk, r: Report, openDrawing: () => unknown): HTMLElement | null {
-  const reasons = reasonsOf(r);
-  if (r.group || reasons.has("picture")) return null;
-  const drawing = () => desk.button(`${t("desk.reason.drawing")}…`, openDrawing);
-  if (reasons.has("text")) {
-    if (isAnonymous(r.user) || isErased(r.user)) return null; // without a name, the words must be on the board
-    return desk.button(`${t("desk.reason.check")}…`, () => openReportedName(desk, r, drawing()), "main");
-  }
-  if (!reasons.has("bot")) return null;
-  const open = () => openTiming(desk, r.user, [drawing(), dismissButton(desk, r)], () => settle(desk, r.id, ["bot"]));
-  return desk.button(`${t("desk.reason.check")}…`, open, "main");
+/** A part about one player, with the title that the step then has. */
+export interface PainterPart {
+  readonly title: string;
+  readonly element: HTMLElement;
 }
 
-/** The reason "text" stands for a name or for painted words, so the step also leads to the drawing. */
-async function openReportedName(desk: Desk, r: Report, drawing: HTMLElement): Promise<void> {
+/** Returns the part that a report's reasons call for, if any. */
+export async function painterPart(desk: Desk, r: Report): Promise<PainterPart | undefined> {
+  const reasons = reasonsOf(r);
+  // The reason "text" stands for a name or for painted words. Without a name, the words must be on the board.
+  if (reasons.has("text") && !isAnonymous(r.user) && !isErased(r.user)) {
+    return { title: t("desk.reason.nameTitle"), element: await nameRow(desk, r) };
+  }
+  if (!reasons.has("bot") || reasons.has("picture")) return undefined;
+  const timing = await timingView(desk, r.user, () => settle(desk, r.id, ["bot"]));
+  return { title: timing.title, element: stack(...timing.body) };
+}
+
+/** It offers no ban, because the tile's painter may be the artist whose work somebody else has twisted. */
+async function nameRow(desk: Desk, r: Report): Promise<HTMLElement> {
   const name = await wholeName(desk, r);
-  const banButton = (user: string) => desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [user]));
   const rename = () => confirmRename(desk, name, "", async (renamed) => {
     await settle(desk, r.id, ["text"]);
-    return banButton(renamed);
+    return desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [renamed]));
   });
-  desk.openStep({
-    title: t("desk.reason.nameTitle"),
-    body: [
-      h("p", { class: "desk-name", dir: "auto" }, name),
-      row(desk.button(`${t("desk.rename")}…`, rename), banButton(r.user)),
-      hint(t("desk.reason.nameEffect")),
-      h("p", {}, t("desk.reason.painted")),
-      row(drawing, dismissButton(desk, r)),
-    ],
-  });
+  return h("div", { class: "desk-name" },
+    h("div", { class: "desk-text" }, hint(t("desk.reason.painter")), h("strong", { dir: "auto" }, name)),
+    desk.button(`${t("desk.rename")}…`, rename),
+  );
 }
 
 /** A report has only the beginning of a long name. The tile's history has all of it. */

@@ -5,14 +5,13 @@ import type { GroupDetails, Report } from "../../protocol/api.gen.ts";
 import { clamp } from "../../protocol/grid.ts";
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
-import { dismissButton } from "./close-report.ts";
+import { dismissButton, reportersOf } from "./close-report.ts";
 import type { Desk } from "./desk.ts";
 import { showPartiesOfReport } from "./parties.ts";
 import { nameButton } from "./person.ts";
 import {
   authorText, confirmDeleteTemplate, confirmRemoveGroup, openGroup, removeGroupButton, templatePicture,
 } from "./player-groups.ts";
-import { painterButton } from "./reasons.ts";
 import { confirmRollback } from "./rollback.ts";
 import { BEGINNING_MS, DEFAULT_PERIOD_MS, periodSelect, sinceOf } from "./scope.ts";
 import { timingButton } from "./timing.ts";
@@ -75,8 +74,6 @@ function groupPicture(desk: Desk, r: Report, id: string): HTMLElement {
   return frame;
 }
 
-const reportersOf = (r: Report) => r.reporters ?? [r.reporter];
-
 /** The lines of a report that say how often it was made, when, and by whom. */
 function reportLines(desk: Desk, r: Report): Child[] {
   const users = nameList(reportersOf(r).slice(0, REPORTERS_SHOWN)) + (r.count > REPORTERS_SHOWN ? " …" : "");
@@ -119,7 +116,7 @@ function buttons(desk: Desk, r: Report, remove: () => unknown, subject: string, 
     desk.openStep({ title: subject, body: [...rare(), reporters] });
   };
   return row(
-    painterButton(desk, r, remove) ?? desk.button(`${label}…`, remove, "main"),
+    desk.button(`${label}…`, remove, "main"),
     dismissButton(desk, r, t("desk.dismissReport")),
     desk.button(`${t("desk.more")}…`, more),
   );

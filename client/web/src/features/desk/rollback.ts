@@ -4,9 +4,10 @@ import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { PeopleCheck } from "./people-check.ts";
 import { groupChangesText } from "./player-groups.ts";
-import { dryRun, finish, openPreview, type Plan } from "./preview.ts";
-import { isWholeBoard, scopeText, type Scope } from "./scope.ts";
+import { dryRun, emptyPlan, finish, openPreview, type Plan } from "./preview.ts";
+import { isWholeBoard, scopeText, wholeBoard, type Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
 import { check, hint, nameList, names, warning, type Child } from "./widgets.ts";
 
@@ -77,30 +78,44 @@ export function confirmRollbackAll(desk: Desk, scope: Scope): Promise<void> {
 /** Previews the rollback of some users, and offers to ban them. */
 export function confirmRollback(desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {}): Promise<void> {
   const { network, risky, above = [], below = "", onDone } = options;
-  const users = targets.map((target) => target.id ?? target.user);
+  const idOf = (target: Target) => target.id ?? target.user;
+  const people = new PeopleCheck(desk);
+  const chosen = () => targets.filter((target) => !people.leftOut.has(idOf(target)));
   const ban = new BanFields(desk, options.ban ? "proposed" : "optional");
   const everywhere = h("input", { type: "checkbox", checked: options.everywhere === true });
   const close = h("input", { type: "checkbox" });
-  const isRemoval = () => network !== undefined || ban.lengthMs > 0 || users.length > JOB_USERS_MAX;
+  const isRemoval = () => network !== undefined || ban.lengthMs > 0 || targets.length > JOB_USERS_MAX;
+  const showsPeople = () => isRemoval() || people.leftOut.size > 0;
   const sanctions = (): Sanctions => {
     const { untilMs, reason } = ban.read();
     return { ...(ban.lengthMs > 0 && { ban_until_ms: untilMs, reason }), ...(close.checked && network && { close_network: network }) };
   };
+  // The field for a ban lies below the pictures, so the step scrolls back to them.
+  let hasNewBan = false;
+  ban.length.addEventListener("change", () => (hasNewBan = people.element.hidden === true));
   const plan = async (): Promise<Plan> => {
-    const request = { ...scope, rect: everywhere.checked ? undefined : scope.rect, users };
+    const where = { ...scope, rect: everywhere.checked ? undefined : scope.rect };
+    const players = targets.filter((target) => !target.role); // a removal leaves the staff out anyway
+    await people.show(showsPeople() ? players.map(idOf) : [], where);
+    if (hasNewBan) people.element.scrollIntoView({ block: "start" });
+    hasNewBan = false;
+    const request = { ...where, users: chosen().map(idOf) };
+    if (request.users.length === 0) return emptyPlan(where.rect ?? wholeBoard(desk));
     const planned = await (isRemoval() ? planRemoval(desk, request, sanctions) : planJob(desk, request));
     const { run } = planned;
     return { ...planned, run: run && (() => run().then(onDone)) };
   };
   const words = (): [string, string] => {
-    const players = targets.filter((target) => !target.role);
-    const users = names((isRemoval() && players.length > 0 ? players : targets).map((target) => target.user));
+    const all = chosen().length > 0 ? chosen() : targets;
+    const players = all.filter((target) => !target.role);
+    const users = names((isRemoval() && players.length > 0 ? players : all).map((target) => target.user));
     if (ban.lengthMs === 0) return [t("desk.rollbackTitle", { users }), t("desk.rollback")];
     return [t("desk.removalTitle", { users, length: ban.lengthText }), t("desk.removal")];
   };
   return openPreview(desk, {
     words,
-    above,
+    above: [...above, people.element],
+    people: { check: people, isBan: () => ban.lengthMs > 0 },
     risky,
     controls: [
       below,
@@ -108,7 +123,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
       isWholeBoard(desk, scope.rect) ? "" : check(everywhere, t("desk.everywhere")),
       ban.element,
     ],
-    key: () => [everywhere.checked, isRemoval()],
+    key: () => [everywhere.checked, isRemoval(), [...people.leftOut]],
     plan,
   });
 }

@@ -44,20 +44,20 @@ function comparison({ players, ordinary }: Timing): Child[] {
   return [h("table", { class: "desk-timing" }, h("tr", {}, h("td"), ...heads), ...rows), meaning(facts)];
 }
 
-/** Opens a player's timing. No button is highlighted, and each acts on this player alone. extra goes below them. */
-export function openTiming(desk: Desk, user: string, extra: Child[] = [], onBanned?: () => Promise<void>): void {
+/** Loads a player's timing. No button is highlighted, and each acts on this player alone. */
+export async function timingView(
+  desk: Desk, user: string, onBanned?: () => Promise<void>,
+): Promise<{ title: string; body: Child[] }> {
+  const found = await desk.server.get<Timing>(`timing?${new URLSearchParams({ user })}`);
   const buttons = row(
-    desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [user], onBanned)),
+    desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [user], { onDone: onBanned })),
     desk.button(`${t("desk.rollback")}…`, () => confirmUserRollback(desk, user)),
-    ...extra,
   );
-  // The buttons come with the table, which would otherwise move them under a finger.
-  const view = desk.load<Timing>(`timing?${new URLSearchParams({ user })}`, (found) => [...comparison(found), buttons]);
-  desk.openStep({ title: t("desk.timing.title", { user: userWords(user) }), body: [view] });
+  return { title: t("desk.timing.title", { user: userWords(user) }), body: [...comparison(found), buttons] };
 }
 
 export const timingButton = (desk: Desk, user: string) =>
-  desk.button(`${t("desk.timing.open")}…`, () => openTiming(desk, user));
+  desk.button(`${t("desk.timing.open")}…`, async () => desk.openStep(await timingView(desk, user)));
 
 /** The button "Look for bots". Its list keeps the players with an unusual timing apart from those who are only eager. */
 export function botSearchButton(desk: Desk): HTMLElement {
