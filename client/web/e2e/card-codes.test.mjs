@@ -38,6 +38,17 @@ async function printedBy(label) {
   return teacher.locator("#desk-cards > div").evaluateAll(read);
 }
 
+/** Fails if a code does not fit its box on a sheet of A4. */
+async function checkPaper() {
+  await teacher.setViewportSize({ width: 718, height: 1047 }); // without margins of 10 mm
+  await teacher.emulateMedia({ media: "print" });
+  await shot(teacher, "card-sheet");
+  const overflows = (boxes) => boxes.some((box) => box.clientWidth === 0 || box.scrollWidth > box.clientWidth);
+  assert.equal(await teacher.locator("#desk-cards code").evaluateAll(overflows), false);
+  await teacher.emulateMedia({ media: null });
+  await teacher.setViewportSize(SHORT_PHONE.viewport);
+}
+
 check("on an open board, a code works under its button, and is never taken for a name", async () => {
   teacher = await openWithRole(SHORT_PHONE, "Tess", "host");
   await settings({ title: "Class 7b" });
@@ -83,7 +94,7 @@ check("the teacher prints used cards again, and replaces a lost one", async () =
   await waitVisible(teacher, "Cards: 9 · used: 3");
   await checkDesk(teacher, "cards");
   assert.deepEqual(await printedBy("Print all (9)"), NAMES.map((name) => [name, codes[name]]));
-  await teacher.pdf({ path: `${process.env.PLACED_ARTIFACTS}/cards.pdf`, format: "A4" });
+  await checkPaper();
   assert.deepEqual((await printedBy("Print unused (6)")).map(([name]) => name), NAMES.slice(3));
 
   await press(teacher, "Show", entry(teacher, "Ben"));
@@ -144,6 +155,7 @@ check("the gate of a private board has the field, and the projector shows the ad
   await projector.setViewportSize(DESKTOP.viewport);
   await projector.clock.install();
   await projector.route("**/api/v1/sign-in", async (route) => {
+    if (addresses === null) return route.abort();
     await route.fulfill({ json: { ...(await (await route.fetch()).json()), addresses } });
   });
   await projector.goto(new URL("/?view=stream#join=http://192.0.2.7:8080/", teacher.url()).href);
@@ -151,9 +163,16 @@ check("the gate of a private board has the field, and the projector shows the ad
   await waitVisible(projector, "the code on your card", "#stream");
   await projector.waitForSelector("#stream-qr canvas");
   await shot(projector, "card-projector");
-  addresses = ["http://198.51.100.4:8080"]; // the laptop is in another Wi-Fi
+  addresses = ["http://198.51.100.204:8080"]; // the laptop is in another Wi-Fi
   await projector.clock.fastForward(10_000);
-  await waitVisible(projector, "198.51.100.4:8080", "#stream");
+  await waitVisible(projector, "198.51.100.204:8080", "#stream");
+  const fitsOneLine = (e) => e.offsetHeight < 2 * parseFloat(getComputedStyle(e).fontSize);
+  assert.ok(await projector.locator("#stream-join strong").evaluate(fitsOneLine), "a long address is broken");
+  addresses = null; // the node no longer answers at this page's address
+  await until(async () => {
+    await projector.clock.fastForward(10_000);
+    return (await projector.locator("#stream-join p, #stream-qr canvas").count()) === 0;
+  }, "the end of the invitation");
   await projector.close();
   ignoreFaults(/status of (401|403)|WebSocket/);
 });

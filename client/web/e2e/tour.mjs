@@ -90,7 +90,9 @@ chapter("the first tile", async () => {
   await stop(page, "rules", "#about");
   await press("#about-accept");
   await stop(page, "cooldown", '#timer[data-state="waiting"]');
-  await press("#account");
+  await press("#account", "#have-card");
+  await stop(page, "card-code", "#account-dialog");
+  await press("#account-cancel");
   await page.fill("#name", NAME);
   await stop(page, "choose-name", "#account-dialog");
   await press("#sign-in-submit");
@@ -237,6 +239,16 @@ chapter("the host's desk", async () => {
   await tab(host, "people");
   await touch(host, host.locator("#desk summary").first());
   await stop(host, "desk-joining", "#desk");
+  await adminApi("invites", "POST", { names: ["Maximiliane Schwarzenberger", "Noor"] });
+  await touch(host, host.locator("#desk details[open] summary").nth(1));
+  const card = host.locator("#desk details[open] li").first();
+  await card.waitFor();
+  await stop(host, "desk-cards", "#desk");
+  for (const [button, name] of ["desk-card", "desk-card-replace"].entries()) {
+    await touch(host, card.locator("button").nth(button));
+    await stop(host, name, ".desk-foot");
+    await touch(host, host.locator(".desk-foot button").first());
+  }
   await tab(host, "reports");
   await touch(host, host.locator(".desk-report .desk-button").last());
   await stop(host, "desk-report-more", ".desk-foot");

@@ -35,8 +35,9 @@ function overview(desk: Desk, cards: readonly Invite[]): Child[] {
   const blankButton = desk.button(`${t("desk.cards.blank")}…`, () => askForBlankCards(desk), "small");
   if (cards.length === 0) return [guestListForm(desk), blankButton];
   const used = cards.filter(({ state }) => state === "used").length;
+  const count = t("desk.cards.count", { all: numberText(cards.length), used: numberText(used) });
   return [
-    h("strong", {}, t("desk.cards.count", { all: numberText(cards.length), used: numberText(used) })),
+    h("strong", { class: "desk-card-count" }, count),
     printButtons(desk, cards),
     ...todaysAddress(desk),
     namesToAdd(desk),

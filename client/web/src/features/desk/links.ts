@@ -128,7 +128,7 @@ export function showPersonalLink(desk: Desk, invite: Invite, extra: Child = ""):
 function typingAdvice(link: string, code: string | undefined): Child[] {
   if (code === undefined) return [h("small", {}, link)]; // an older node has answered
   return [
-    h("p", {}, t("desk.cards.open"), h("strong", { class: "desk-card-address" }, addressText(link))),
+    h("p", {}, t("desk.cards.open"), h("strong", {}, addressText(link))),
     h("p", {}, t("desk.cards.type"), h("code", {}, code)),
     h("small", {}, t("desk.cards.moved")),
   ];

@@ -3,7 +3,7 @@
 
 const LOCAL_HOST = /^((.+\.)?localhost\.?|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
 export const isLocal = (address: string) => LOCAL_HOST.test(new URL(address).hostname);
-const hasName = (address: string) => !isLocal(address) && !/^([\d.]+|\[.*\])$/.test(new URL(address).hostname);
+export const hasName = (address: string) => !isLocal(address) && !/^([\d.]+|\[.*\])$/.test(new URL(address).hostname);
 
 function isWebAddress(text: string): boolean {
   try {

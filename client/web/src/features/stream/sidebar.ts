@@ -8,7 +8,7 @@ import type { SignInOptions } from "../../protocol/api.gen.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
 import { countWinners, listedStepsOf } from "../rankings/winners.ts";
 import { qrCode } from "../share/qr.ts";
-import { addressText, invitationOf, isLocal } from "./invitation.ts";
+import { addressText, hasName, invitationOf, isLocal } from "./invitation.ts";
 
 /** How often the sidebar fetches the rankings and the sign-in mode. After a failure, it keeps the old data. */
 const REFRESH_MS = 10_000;
@@ -65,25 +65,35 @@ export class Sidebar {
 
   async #invite(): Promise<void> {
     // Only a page on the node's own machine has to ask for the address. Others read the config, which caches keep.
-    const response = await fetchOK(url(isLocal(location.href) ? "sign-in" : "config"));
+    const response = await fetchOK(url(isLocal(location.href) ? "sign-in" : "config")).catch((err) => {
+      // If this page gets no answer from its IP address, guests get none either: the laptop may be in another Wi-Fi.
+      if (err instanceof TypeError && !hasName(location.href)) this.#withdrawInvitation();
+      throw err;
+    });
     const { auth, room, invites_only, addresses }: SignInOptions = await response.json();
     const { address, code } = invitationOf(location.href, addresses);
     const line = (key: string, value = "") => h("p", {}, h("span", { "data-t": key }), value && h("strong", {}, value));
     if (address === "") {
-      this.#words.replaceChildren(line("stream.local"));
-      this.#qr.replaceChildren();
-      this.#drawn = "";
+      this.#withdrawInvitation();
+      this.#words.append(line("stream.local"));
       return translate(this.#words);
     }
     const byCard = auth === "invite" || invites_only;
     const roomLine = room ? line(code ? "stream.code" : "stream.askCode", code) : "";
     this.#words.replaceChildren(line("stream.join", addressText(address)), byCard ? line("stream.byInvite") : roomLine);
+    this.#words.style.setProperty("--letters", String(addressText(address).length));
     translate(this.#words);
     const roomLink = room && code ? `${address}#room=${code.replace("-", "")}` : address;
     const link = byCard ? `${address}#sign-in=` : roomLink; // that fragment opens the field for the card's code
     if (link === this.#drawn) return;
     this.#qr.replaceChildren(await qrCode(link, t("stream.qr")));
     this.#drawn = link;
+  }
+
+  #withdrawInvitation(): void {
+    this.#words.replaceChildren();
+    this.#qr.replaceChildren();
+    this.#drawn = "";
   }
 
   async #rank(): Promise<void> {
