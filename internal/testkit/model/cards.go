@@ -3,6 +3,8 @@ package model
 import (
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/client"
 )
@@ -47,6 +49,28 @@ func (g *game) revokeCard() {
 	send(g, true, func() ([]client.Invitation, error) { return g.admin.RevokeInvites(g.ctx, []string{c.name}, "") })
 	c.ended = true
 	g.protect()
+}
+
+// readPastedAgain pastes the names of all cards and one more. Only that one may count as a new guest.
+func (g *game) readPastedAgain(got, want *lines) {
+	listed := []string{"Newcomer"}
+	for _, c := range g.cards {
+		if !slices.Contains(listed, c.name) { // a replaced card has the same name
+			listed = append(listed, c.name)
+		}
+	}
+	body := map[string]string{"text": strings.Join(listed, "\n")}
+	answer := must(g.call(g.admin.Token, "POST", g.admin.URL+"/admin/v1/invites/parse", body))
+	type listedGuest struct {
+		Name    string
+		Invited bool
+	}
+	for _, guest := range decode[[]listedGuest](answer) {
+		if !guest.Invited {
+			got.add("%s is new", guest.Name)
+		}
+	}
+	want.add("Newcomer is new")
 }
 
 func (g *game) readCards(got, want *lines) {

@@ -36,6 +36,7 @@ var readers = []reader{
 	{"groups", (*game).readGroups},
 	{"guests", (*game).readGuests},
 	{"cards", (*game).readCards},
+	{"pasted list", (*game).readPastedAgain},
 	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
 	{"atlases", (*game).readAtlases},
