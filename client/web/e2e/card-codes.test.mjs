@@ -6,6 +6,7 @@ import { checkDesk, entry, openWithRole, press, section, tab, waitVisible } from
 import {
   adminApi, assertAccessible, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, until,
 } from "./harness.mjs";
+import { printedBy } from "./printing.mjs";
 
 const SHORT_PHONE = { ...PHONE, viewport: { width: 390, height: 664 } };
 /** Pupils come through an edge, which has not made their cards. */
@@ -24,18 +25,6 @@ async function nextPupil() {
 async function openDialog() {
   await nextPupil();
   await pupil.tap("#account");
-}
-
-/** Presses a button, and returns the name and the code on each card that it prints. */
-async function printedBy(label) {
-  await teacher.evaluate(() => {
-    window.printed_ = false;
-    window.print = () => (window.printed_ = true);
-  });
-  await press(teacher, label);
-  await teacher.waitForFunction(() => window.printed_);
-  const read = (cards) => cards.map((card) => ["h2", "code"].map((tag) => card.querySelector(tag).textContent));
-  return teacher.locator("#desk-cards > div").evaluateAll(read);
 }
 
 /** Fails if a code does not fit its box on a sheet of A4. */
@@ -93,13 +82,13 @@ check("the teacher prints used cards again, and replaces a lost one", async () =
   await section(teacher, "Who may join");
   await waitVisible(teacher, "Cards: 9 · used: 3");
   await checkDesk(teacher, "cards");
-  assert.deepEqual(await printedBy("Print all (9)"), NAMES.map((name) => [name, codes[name]]));
+  assert.deepEqual(await printedBy(teacher, "Print all (9)"), NAMES.map((name) => [name, codes[name]]));
   await checkPaper();
-  assert.deepEqual((await printedBy("Print unused (6)")).map(([name]) => name), NAMES.slice(3));
+  assert.deepEqual((await printedBy(teacher, "Print unused (6)")).map(([name]) => name), NAMES.slice(3));
 
   await press(teacher, "Show", entry(teacher, "Ben"));
   await checkDesk(teacher, "card");
-  assert.deepEqual(await printedBy("Print this card"), [["Ben", codes.Ben]]);
+  assert.deepEqual(await printedBy(teacher, "Print this card"), [["Ben", codes.Ben]]);
   await press(teacher, "Done");
 
   await teacher.getByLabel("Find a guest").fill("nobody");
@@ -108,7 +97,7 @@ check("the teacher prints used cards again, and replaces a lost one", async () =
   assert.ok(await teacher.getByText("No card has that name.").isHidden());
   await press(teacher, "Replace…", entry(teacher, "Cleo"));
   await checkDesk(teacher, "card-replace");
-  const [[name, code], ...others] = await printedBy("Replace and print");
+  const [[name, code], ...others] = await printedBy(teacher, "Replace and print");
   assert.deepEqual([name, others], ["Cleo", []]);
   [codes.lost, codes.Cleo] = [codes.Cleo, code];
   await pupil.waitForSelector('#account[data-user=""]');

@@ -19,6 +19,12 @@ func TestClass(t *testing.T) {
 	runScript(t, startServer(t, time.Minute, "--width", "60", "--height", "40"), "class.test.mjs", t.ArtifactDir())
 }
 
+// TestTwoLessons fails if a new address, a lost card or a new pupil costs anybody in a class their name or tiles.
+func TestTwoLessons(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, 0, "--width", "60", "--height", "40"), "two-lessons.test.mjs", t.ArtifactDir())
+}
+
 // TestGrowth fails if a host cannot let the board grow on a schedule, or if players see it too early or are not told.
 func TestGrowth(t *testing.T) {
 	t.Parallel()
