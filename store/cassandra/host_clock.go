@@ -16,22 +16,27 @@ var errWrongClock = errors.New("the host's clock is wrong")
 
 // hostClocks compares the hosts' clocks with this machine's. It is safe for concurrent use.
 type hostClocks struct {
-	mu       sync.Mutex // guards agreedAt
-	agreedAt time.Time  // when some host last had this machine's time
+	mu       sync.Mutex           // guards agreedAt
+	agreedAt map[string]time.Time // when each host last had this machine's time, by the host's ID
 }
 
-// check judges the time that a host has read between sent and answered. It blames the host only if another agrees with
-// this machine, whose own clock may be the wrong one.
-func (c *hostClocks) check(sent, hostTime, answered time.Time) error {
+// check judges the time that a host has read between sent and answered.
+// This machine's clock may be the wrong one. So check blames the host only if another host has lately had that time.
+func (c *hostClocks) check(hostID string, sent, hostTime, answered time.Time) error {
 	off := max(sent.Sub(hostTime), hostTime.Sub(answered))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if off <= hostClockErrorMax {
-		c.agreedAt = answered
+		if c.agreedAt == nil {
+			c.agreedAt = map[string]time.Time{}
+		}
+		c.agreedAt[hostID] = answered
 		return nil
 	}
-	if answered.Sub(c.agreedAt) > hostProbeMax {
-		return nil
+	for otherID, agreedAt := range c.agreedAt {
+		if otherID != hostID && answered.Sub(agreedAt) <= hostProbeMax {
+			return fmt.Errorf("%w by %v", errWrongClock, off.Round(time.Second))
+		}
 	}
-	return fmt.Errorf("%w by %v", errWrongClock, off.Round(time.Second))
+	return nil
 }

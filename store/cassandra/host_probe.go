@@ -124,7 +124,7 @@ func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	err := s.readSerial(onHost(ctx, host), hostProbe, key).Scan(&rows, &hostTime)
 	s.metrics.purposes.WithLabelValues(purposeHealth, opProbeHost).Inc()
 	if err == nil {
-		return s.clocks.check(sent, hostTime, time.Now())
+		return s.clocks.check(host.HostID(), sent, hostTime, time.Now())
 	}
 	if cause := s.session.addresses.failure(host); cause != nil && errors.Is(err, gocql.ErrNoConnections) {
 		return fmt.Errorf("%w: %w", err, cause)
