@@ -1,5 +1,8 @@
-// Package fitness decides which duties a node has, so that one faulty machine does not stop the board. No other code
-// makes that decision. Begin with the table consequences, then read Decider.Decide.
+// Package fitness decides which duties a node has, so that one faulty machine does not stop the board.
+// Begin with the table consequences, then read Decider.Decide.
+//
+// One decision is made elsewhere. Package cluster gives up a node's shards and regions if the node reaches too few
+// members, and reports that as Facts.Isolated.
 //
 // A node judges only itself, by comparing itself with the other nodes. It gives up duties if the other nodes are better
 // off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor viewers.
