@@ -237,6 +237,19 @@ func TestOnlySomeErrorsPointAtTheHost(t *testing.T) {
 	}
 }
 
+// In a ring that is busy everywhere, a refused request says nothing about the host that it happened to reach.
+func TestOverloadOfAllHostsBlamesNone(t *testing.T) {
+	for _, err := range []error{cassandraError(gocql.ErrCodeOverloaded), gocql.ErrTimeoutNoResponse} {
+		synctest.Test(t, func(t *testing.T) {
+			busy := behaviour{after: time.Second}
+			r := startProbedRing(t, busy, busy, busy)
+			<-time.After(5 * time.Second)
+			r.policy.Pick(nil)().Mark(err)
+			r.wantSteady(t, time.Minute, "abc", 0)
+		})
+	}
+}
+
 func TestHostIsAvoidedFromTheStartUntilItIsReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startProbedRing(t, frozenHost, behaviour{}, behaviour{})

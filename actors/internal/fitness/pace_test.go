@@ -146,3 +146,17 @@ func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
 		}
 	}
 }
+
+// The settings that a late node lacks may have made the board private.
+func TestLateNodeShowsAPublicBoardOnlyWithTheNewestSettings(t *testing.T) {
+	for peersVersion, wantShown := range map[uint64]bool{7: true, 8: false} {
+		var d Decider
+		peer := Other{Condition: Reported, SettingsVersion: peersVersion}
+		f := Facts{SettingsVersion: 7, StoreSilentMs: 3000, Peers: []Other{peer}}
+		d.Decide(&f)
+		f.NowMs += StoreGraceMs
+		if shown := d.Decide(&f).Duties().Has(duty.ShowTiles); shown != wantShown {
+			t.Errorf("a node with version 7 and a peer with version %d: it shows tiles: %v", peersVersion, shown)
+		}
+	}
+}

@@ -28,12 +28,17 @@ func (s auditScene) answer(verdict board.Verdict) {
 	s.recordAnswer("ann", board.PlaceOutcome{Verdict: verdict, Turn: 1, Nonce: 7, Sequence: 1})
 }
 
+// commit stores a placement under the block's next sequence number.
 func (s auditScene) commit(user board.UserID, t tile) {
+	s.commitAs(user, t, s.journals.Data().Head(store.Block(t.at.Block())).Version+1)
+}
+
+func (s auditScene) commitAs(user board.UserID, t tile, sequence uint64) {
 	partition := store.Block(t.at.Block())
 	version := s.journals.Data().Head(partition).Version + 1
 	commit := store.BlockCommit{Placements: []board.Placement{{
 		Chunk: t.at.Chunk(), Tile: uint16(t.at.Tile()), Colour: t.colour,
-		User: user, Turn: 1, Nonce: 7, Sequence: version,
+		User: user, Turn: 1, Nonce: 7, Sequence: sequence,
 	}}}
 	s.journals.Data().Commit(&store.Commit{
 		Partition: partition, Head: store.Head{Version: version, Attempt: version},
@@ -83,6 +88,17 @@ func TestAudit(t *testing.T) {
 			s.wantTally(t, c.want)
 		})
 	}
+}
+
+// TestAuditCountsARepeatedCommit: two copies with one sequence number are a doubled tile, also before the answer.
+func TestAuditCountsARepeatedCommit(t *testing.T) {
+	s := newAuditScene()
+	s.commitAs("ann", annsTile, 1)
+	s.commitAs("ann", annsTile, 1)
+	for range 100 / sweptBlocks {
+		s.runRound(t.Context())
+	}
+	s.wantTally(t, Tally{Waiting: 1, Extra: 1, Current: true})
 }
 
 // TestAuditAllowsForTiming: a tile that is placed while the audit reads is not shown as lost, not even briefly.
