@@ -1,17 +1,9 @@
 package names
 
 import (
-	"fmt"
+	"iter"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
-)
-
-// Limits of a Blocklist. ParseBlocklist refuses a list that exceeds one.
-const (
-	BlockedWordsMax     = 20_000
-	BlockedWordCharsMax = 60
 )
 
 // wildcard at an end of a word lets more letters follow there.
@@ -20,83 +12,134 @@ const wildcard = "*"
 // Blocklist finds blocked words in names. It never changes, so it is safe for concurrent use. The zero value is empty.
 //
 // A word counts only if it begins and ends at word boundaries of the name. So "rat" is in "BigRat7" and in "r.4.t",
-// but not in "Pirate".
+// but not in "Pirate". A name may add accents to a word, but not leave any out. So "péter" is not in "Peter".
 type Blocklist struct {
 	words []string // as the host wrote them
-	byKey map[string][]string
+	byKey map[string][]blockedWord
 	keys  []string // sorted
 }
 
-// ParseBlocklist reads words that line breaks, commas, semicolons or tabs separate. It drops repeated words.
-func ParseBlocklist(text string) (*Blocklist, error) {
-	b := &Blocklist{byKey: map[string][]string{}}
-	separates := func(r rune) bool { return strings.ContainsRune(",;，、", r) || unicode.IsControl(r) }
-	for i, line := range strings.Split(text, "\n") {
-		for field := range strings.FieldsFuncSeq(line, separates) {
-			word := strings.TrimFunc(field, func(r rune) bool { return r == '"' || unicode.IsSpace(r) })
-			if word == "" {
-				continue
-			}
-			if err := b.add(word); err != nil {
-				return nil, fmt.Errorf("line %d: %w", i+1, err)
-			}
-		}
-	}
-	slices.Sort(b.keys)
-	return b, nil
+// blockedWord is a word of a Blocklist.
+type blockedWord struct {
+	text               string
+	openStart, openEnd bool // a wildcard stands there
+	hasLetter          bool
+	accents            []string // see accentsAt
 }
 
-func (b *Blocklist) add(word string) error {
-	if utf8.RuneCountInString(word) > BlockedWordCharsMax {
-		const format = "%.20q… has more than %d characters: write each word on a line of its own"
-		return fmt.Errorf(format, word, BlockedWordCharsMax)
+// NewBlocklist returns a list of the words that ReadWords has found.
+func NewBlocklist(words []string) *Blocklist {
+	b := &Blocklist{words: words, byKey: map[string][]blockedWord{}}
+	for _, text := range words {
+		spelling := withoutWildcards(text)
+		key, accents := wordKey(spelling)
+		word := blockedWord{text: text, hasLetter: slices.ContainsFunc(plainChars(text), isLetter), accents: accents}
+		if !IsMasked(text) {
+			word.openStart, word.openEnd = strings.HasPrefix(text, wildcard), strings.HasSuffix(text, wildcard)
+		}
+		b.keys = append(b.keys, key)
+		b.byKey[key] = append(b.byKey[key], word)
 	}
-	key := wordKey(strings.Trim(word, wildcard))
-	switch {
-	case key == "":
-		return fmt.Errorf("%q is not a word: remove it", word)
-	case slices.Contains(b.byKey[key], word):
-		return nil
-	case len(b.words) == BlockedWordsMax:
-		return fmt.Errorf("the list has more than %d words: shorten it", BlockedWordsMax)
+	slices.Sort(b.keys)
+	return b
+}
+
+// IsMasked reports whether asterisks stand for the letters at one end of a word, as in "f***". They are then no
+// wildcards, and the word blocks only itself.
+func IsMasked(word string) bool {
+	const mask = wildcard + wildcard
+	return strings.HasPrefix(word, mask) != strings.HasSuffix(word, mask)
+}
+
+func withoutWildcards(word string) string {
+	if IsMasked(word) {
+		return word
 	}
-	b.words = append(b.words, word)
-	b.keys = append(b.keys, key)
-	b.byKey[key] = append(b.byKey[key], word)
-	return nil
+	return strings.Trim(word, wildcard)
 }
 
 // String returns the words, one on each line.
 func (b *Blocklist) String() string { return strings.Join(b.words, "\n") }
 
-// partialMatch is a part of a name that reads like the beginning of a blocked word.
-type partialMatch struct {
-	key        string // what it reads like
-	atBoundary bool   // it begins at a word boundary
-	hasLetter  bool
-}
-
-// Find returns a blocked word that a name has, or "". It reads the name once, and extends all partial matches.
+// Find returns a blocked word that a name has, or "".
 func (b *Blocklist) Find(name string) string {
-	if len(b.words) == 0 {
-		return ""
-	}
-	chars := plainChars(name)
-	var matches []partialMatch
-	for i := range chars {
-		matches = append(matches, partialMatch{atBoundary: isBoundary(chars, i)})
-		matches = b.extend(matches, chars[i], maySkip(chars, i))
-		for _, match := range matches {
-			if word := b.completedBy(match, isBoundary(chars, i+1)); word != "" {
-				return word
-			}
+	for found := range b.occurrences(name) {
+		if found.isBlocked() {
+			return found.text
 		}
 	}
 	return ""
 }
 
-// extend returns the partial matches that remain after one more character.
-func (b *Blocklist) extend(matches []partialMatch, char rune, skippable bool) (next []partialMatch) {
+// LongerNames returns, for each word, up to limit of the names that it blocks only because of a wildcard.
+// For a word without wildcards, it returns those that a wildcard at its end would add.
+func (b *Blocklist) LongerNames(names []string, limit int) map[string][]string {
+	longer := map[string][]string{}
+	for _, name := range names {
+		inside, whole := map[string]bool{}, map[string]bool{}
+		for found := range b.occurrences(name) {
+			found.openEnd = found.openEnd || !found.openStart && !IsMasked(found.text)
+			inside[found.text] = inside[found.text] || found.isBlocked()
+			whole[found.text] = whole[found.text] || found.beginsAtBoundary && found.endsAtBoundary
+		}
+		for word, isInside := range inside {
+			if isInside && !whole[word] && len(longer[word]) < limit && !slices.Contains(longer[word], name) {
+				longer[word] = append(longer[word], name)
+			}
+		}
+	}
+	return longer
+}
+
+// occurrence is a part of a name that spells a word, perhaps inside a longer one.
+type occurrence struct {
+	blockedWord
+	beginsAtBoundary, endsAtBoundary bool
+}
+
+func (o occurrence) isBlocked() bool {
+	return (o.beginsAtBoundary || o.openStart) && (o.endsAtBoundary || o.openEnd)
+}
+
+// partialMatch is a part of a name that reads like the beginning of a blocked word.
+type partialMatch struct {
+	key        string // what it reads like
+	accents    string // the results of accentsAt, joined
+	atBoundary bool   // it begins at a word boundary
+	hasLetter  bool
+}
+
+// spells reports whether a match that has a word's key is that word.
+func (m partialMatch) spells(word blockedWord) bool {
+	lacks := func(accent string) bool { return !strings.Contains(m.accents, accent) }
+	// The number in "Room 505" is not "sos", and the letters in "Io" are not "10".
+	return m.hasLetter == word.hasLetter && !slices.ContainsFunc(word.accents, lacks)
+}
+
+// occurrences reads a name once, and extends all partial matches at each character.
+func (b *Blocklist) occurrences(name string) iter.Seq[occurrence] {
+	return func(yield func(occurrence) bool) {
+		if len(b.words) == 0 {
+			return
+		}
+		chars, marks := charsAndMarks(name)
+		var matches []partialMatch
+		for i := range chars {
+			matches = append(matches, partialMatch{atBoundary: isBoundary(chars, i)})
+			matches = b.extend(matches, chars[i], marks[i], maySkip(chars, i))
+			for _, match := range matches {
+				for _, word := range b.byKey[match.key] {
+					if match.spells(word) && !yield(occurrence{word, match.atBoundary, isBoundary(chars, i+1)}) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// extend returns the partial matches that remain after one more character, which has the given marks.
+func (b *Blocklist) extend(matches []partialMatch, char rune, marks string, skippable bool) (next []partialMatch) {
 	keep := func(match partialMatch) {
 		if match.key != "" && b.beginsWord(match.key) && !slices.Contains(next, match) {
 			next = append(next, match)
@@ -107,8 +150,9 @@ func (b *Blocklist) extend(matches []partialMatch, char rune, skippable bool) (n
 		if skippable {
 			keep(match)
 		}
+		accents := match.accents + strings.Join(accentsAt(len(match.key), marks), "")
 		for _, key := range keys {
-			keep(partialMatch{match.key + key, match.atBoundary, match.hasLetter || isLetter(char)})
+			keep(partialMatch{match.key + key, accents, match.atBoundary, match.hasLetter || isLetter(char)})
 		}
 	}
 	return next
@@ -117,18 +161,4 @@ func (b *Blocklist) extend(matches []partialMatch, char rune, skippable bool) (n
 func (b *Blocklist) beginsWord(key string) bool {
 	i, _ := slices.BinarySearch(b.keys, key)
 	return i < len(b.keys) && strings.HasPrefix(b.keys[i], key)
-}
-
-// completedBy returns the word that a match spells in full, or "".
-func (b *Blocklist) completedBy(match partialMatch, endsAtBoundary bool) string {
-	for _, word := range b.byKey[match.key] {
-		begins := match.atBoundary || strings.HasPrefix(word, wildcard)
-		ends := endsAtBoundary || strings.HasSuffix(word, wildcard)
-		// The number in "Room 505" is not "sos", and the letters in "Io" are not "10".
-		sameKind := match.hasLetter == slices.ContainsFunc(plainChars(word), isLetter)
-		if begins && ends && sameKind {
-			return word
-		}
-	}
-	return ""
 }

@@ -1,8 +1,10 @@
 package names
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
@@ -24,15 +26,37 @@ var styledAlphabets = [][]rune{
 }
 
 // plainChars returns the characters of a text without styles, accents and invisible characters.
-func plainChars(text string) (chars []rune) {
+func plainChars(text string) []rune {
+	chars, _ := charsAndMarks(text)
+	return chars
+}
+
+// charsAndMarks returns the result of plainChars, and the accents that each of those characters has.
+func charsAndMarks(text string) (chars []rune, marks []string) {
 	for _, char := range norm.NFKD.String(text) {
-		if char <= unicode.MaxASCII {
-			chars = append(chars, char)
-		} else if !invisible(char) && !unicode.Is(unicode.Inherited, char) {
-			chars = append(chars, unstyled(char))
+		switch {
+		case char <= unicode.MaxASCII:
+			chars, marks = append(chars, char), append(marks, "")
+		case isAccent(char) && len(chars) > 0 && !unicode.Is(unicode.Greek, chars[len(chars)-1]): // capitals drop them
+			marks[len(marks)-1] += string(char)
+		case !invisible(char) && !unicode.Is(unicode.Inherited, char):
+			chars, marks = append(chars, unstyled(char)), append(marks, "")
 		}
 	}
-	return chars
+	return chars, marks
+}
+
+// isAccent includes the marks that make ハ into バ and パ. It leaves out Arabic vowel signs, which writers may omit.
+func isAccent(char rune) bool {
+	return char >= '\u0300' && char <= '\u036f' && !invisible(char) || char == '\u3099' || char == '\u309a'
+}
+
+// accentsAt returns a token for each mark of the character that begins at an offset of a key.
+func accentsAt(offset int, marks string) (accents []string) {
+	for _, mark := range marks {
+		accents = append(accents, fmt.Sprintf("(%d%c)", offset, mark))
+	}
+	return accents
 }
 
 func unstyled(char rune) rune {
@@ -50,20 +74,41 @@ func keyOf(text string) string {
 	return string(plainChars(skeleton(lower)))
 }
 
-// wordKey returns the key of a blocked word. It leaves out separators, so "sea rat" also blocks "searat".
-func wordKey(word string) string {
-	var key strings.Builder
-	for _, char := range plainChars(word) {
-		if !unicode.IsSpace(char) && !strings.ContainsRune("-_.'’", char) {
-			key.WriteString(keyOf(string(char)))
+// wordKey returns the key of a blocked word, and its accents. It leaves out separators, so "sea rat" blocks "searat".
+func wordKey(word string) (key string, accents []string) {
+	chars, marks := charsAndMarks(word)
+	for i, char := range chars {
+		if !isWordSeparator(char) {
+			accents = append(accents, accentsAt(len(key), marks[i])...)
+			key += charKey(char)
 		}
 	}
-	return key.String()
+	return key, accents
+}
+
+func isWordSeparator(char rune) bool {
+	return unicode.IsSpace(char) || strings.ContainsRune("-_.'’", char)
+}
+
+// asciiKeys has the keys of the commonest characters, because a list may have a million of them.
+var asciiKeys = sync.OnceValue(func() []string {
+	keys := make([]string, unicode.MaxASCII+1)
+	for char := range keys {
+		keys[char] = keyOf(string(rune(char)))
+	}
+	return keys
+})
+
+func charKey(char rune) string {
+	if char <= unicode.MaxASCII {
+		return asciiKeys()[char]
+	}
+	return keyOf(string(char))
 }
 
 // charKeys returns the keys of all that a character may stand for. "I" is an "i", and also looks like an "l".
 func charKeys(char rune) []string {
-	keys := []string{keyOf(string(char)), keyOf(skeleton(string(char)))}
+	keys := []string{charKey(char), keyOf(skeleton(string(char)))}
 	if letter, ok := standIns[char]; ok {
 		keys = append(keys, letter)
 	}

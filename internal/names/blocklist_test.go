@@ -19,7 +19,7 @@ func TestBlocklist(t *testing.T) {
 		},
 		"Idiot":    {"idiot", "IDIOT", "lDlOT", "1d10t", "!d!ot", "idiøt", "İDİOT"},
 		"sea slug": {"seaslug", "Sea_Slug", "sea sIug", "sea s1ug"},
-		"grüße":    {"GRÜSSE", "gruße"},
+		"grüße":    {"GRÜSSE", "gru\u0308ße"},
 		"*toad*":   {"toad", "bigt0adstool"},
 		"worm*":    {"Wormhole", "WORM", "worrn"},
 		"дурак":    {"ДУРАК", "дypaк"},
@@ -57,4 +57,101 @@ func TestBlocklistLimits(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+}
+
+// A stored list from an earlier release must block what its host meant, like a new one.
+func TestWordsBlockNoOrdinaryNames(t *testing.T) {
+	const text = "f***\n**ck\n* ant\n1. weasel\npéter\nバカ\nμαλάκας\n**toad**"
+	parsed, err := ParseBlocklist(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := OpenBlocklist(text + "\n“-”")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{
+		"Fiona": "", "Tom F.": "", "Jack": "", "Grant": "", "Peter": "", "Petér": "", "ハカ": "", "パカ": "",
+		"F***": "f***", "Ant": "ant", "Weasel": "weasel", "PÉTER": "péter", "p.é.t.ë.r": "péter", "バカ": "バカ", "ﾊﾞｶ": "バカ",
+		"ΜΑΛΑΚΑΣ": "μαλάκας", "Toadstool": "**toad**",
+	} {
+		if parsed.Find(name) != want || stored.Find(name) != want {
+			t.Errorf("%q: got %q and %q, want %q", name, parsed.Find(name), stored.Find(name), want)
+		}
+	}
+}
+
+func TestReadWords(t *testing.T) {
+	const plain = "[rat toad] []"
+	for text, want := range map[string]string{
+		"1. rat\n2) toad\n3. rat":        plain,
+		"• “rat”\n- 'toad'":              plain,
+		"1.\trat\n2.\ttoad":              plain,
+		`["rat", "toad"]`:                plain,
+		"['rat', 'toad']":                plain,
+		`"rat, toad"`:                    plain,
+		"rat\t3\ntoad\t1":                plain + ` ["word" ""]`,
+		"1,rat,mild\n2,toad,strong":      plain + ` ["" "word" ""]`,
+		"Word;Note\nrat;rude\ntoad;ugly": `[rat toad] [{1 Word;Note heading}] ["word" ""]`,
+		"a,x\nb,y\nc,x\nd,y\nold":        `[a b c d old] [] ["word" ""]`,
+		"rat,toad\nnewt,88":              `[rat toad newt 88] [] ["word" "word"]`,
+		"rat,88\ntoad":                   "[rat 88 toad] []",
+		"a,b,c\nd,e\nf,g,h,18":           "[a b c d e f g h 18] []",
+		"rat\n---\n***":                  "[rat] [{2 --- not_a_word} {3 *** not_a_word}]",
+	} {
+		list, err := ReadWords(text, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := fmt.Sprint(list.Words, list.LeftOut)
+		if list.Table != nil {
+			got += fmt.Sprintf(" %q", list.Table.Columns)
+		}
+		if got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestUnclearWordListsAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"rat toad worm":                   "several words",
+		"rat,1\ntoad,2":                   "column 2",
+		strings.Repeat("rat\n", 100_000):  "shorten",
+		strings.Repeat("rat,", 1_000_000): "shorten",
+	} {
+		if _, err := ParseBlocklist(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.20q: got %v, want %q", text, err, want)
+		}
+	}
+	for _, text := range []string{"sea slug", `"son of a rat"`, "son of a rat\ntoad", "rat,toad\nnewt,worm"} {
+		if _, err := ParseBlocklist(text); err != nil {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestLongerNames(t *testing.T) {
+	list := NewBlocklist([]string{"ant", "*rat*", "ann*", "f***", "idiot"})
+	got := list.LongerNames([]string{"Ant", "Anton", "Grant", "Pirate", "Big Rat", "Ann", "Fiona", "Antje", "Anthea"}, 2)
+	if want := "map[*rat*:[Pirate] ant:[Anton Antje]]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+// FuzzBlocklist checks that every list that is accepted opens again after it was stored.
+func FuzzBlocklist(f *testing.F) {
+	f.Add("1. rat\n• “péter*”\nf***", "Péter")
+	f.Add("word\trating\nrat\t1\ntoad\t2", "r4t")
+	f.Fuzz(func(t *testing.T, text, name string) {
+		list, err := ParseBlocklist(text)
+		if err != nil {
+			return
+		}
+		stored, err := OpenBlocklist(list.String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored.Find(name)
+	})
 }

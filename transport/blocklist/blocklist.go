@@ -68,7 +68,7 @@ func (f *Filter) ListWithID(ctx context.Context, id string) (*names.Blocklist, e
 	if err != nil {
 		return nil, fmt.Errorf("read the blocked words: %w", err)
 	}
-	list, err := names.ParseBlocklist(string(text))
+	list, err := names.OpenBlocklist(string(text))
 	if err != nil {
 		return nil, fmt.Errorf("parse the blocked words: %w", err)
 	}

@@ -18,7 +18,7 @@ func otherBlockedWord(g *game) patch {
 	if g.current().wordsID != "" && g.roll(2) == 1 {
 		return patch{BlockedWordsID: new("")}
 	}
-	words := fmt.Appendf(nil, "%s\nword%d", blockedWord, g.number(g.now))
+	words := fmt.Appendf(nil, "1. “%s”\n2. word%d", blockedWord, g.number(g.now))
 	id, _ := send(g, true, func() (string, error) { return g.admin.Attach(g.ctx, board.AttachmentBlockedWords, words) })
 	return patch{BlockedWordsID: &id}
 }

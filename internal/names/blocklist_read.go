@@ -1,0 +1,171 @@
+package names
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/placed-board/placed/internal/pasted"
+)
+
+// This file reads the words of a Blocklist from a pasted text.
+
+// Limits of a list of blocked words. A list that exceeds one is refused.
+const (
+	BlockedWordsMax     = 20_000
+	BlockedWordCharsMax = 60
+	wordLinesMax        = 50_000  // with repeated words
+	wordCellsMax        = 500_000 // with a table's other columns
+	leftOutWordsMax     = 1000
+)
+
+// Why a part of a list is left out.
+const (
+	WordIsHeading = "heading"
+	WordIsLong    = "long"
+	WordIsEmpty   = "not_a_word"
+)
+
+// WordList is what a pasted text says.
+type WordList struct {
+	Words   []string // without repeats
+	LeftOut []LeftOutWord
+	Table   *pasted.Table // nil if the text is not a table
+}
+
+// LeftOutWord is a part of a list that blocks nothing.
+type LeftOutWord struct {
+	Line   int    `json:"line"`
+	Text   string `json:"text"`
+	Reason string `json:"reason"`
+}
+
+// ParseBlocklist reads a list for a caller that cannot ask the host. It refuses a list that is unclear.
+func ParseBlocklist(text string) (*Blocklist, error) {
+	list, err := ReadWords(text, nil)
+	if err != nil {
+		return nil, err
+	}
+	if list.Table != nil && slices.Contains(list.Table.Columns, "") {
+		const format = "the list is a table, and column %d has no words to block: keep only the words"
+		return nil, fmt.Errorf(format, slices.Index(list.Table.Columns, "")+1)
+	}
+	if len(list.LeftOut) > 0 {
+		return nil, list.LeftOut[0].fault()
+	}
+	isUnquotedLine := len(list.Words) == 1 && !strings.ContainsAny(text, doubleQuotes)
+	if isUnquotedLine && len(strings.Fields(list.Words[0])) > 2 {
+		const format = "%q may be several words: write each on a line of its own, or put the phrase in quotes"
+		return nil, fmt.Errorf(format, list.Words[0])
+	}
+	return NewBlocklist(list.Words), nil
+}
+
+func (w LeftOutWord) fault() error {
+	switch w.Reason {
+	case WordIsLong:
+		const format = "line %d: %.20q… has more than %d characters: write each word on a line of its own"
+		return fmt.Errorf(format, w.Line, w.Text, BlockedWordCharsMax)
+	case WordIsHeading:
+		return fmt.Errorf("line %d: %q looks like headings: remove the line", w.Line, w.Text)
+	}
+	return fmt.Errorf("line %d: %q is not a word: remove it", w.Line, w.Text)
+}
+
+// OpenBlocklist reads a stored list. It skips what ParseBlocklist refuses, because earlier releases accepted more.
+func OpenBlocklist(stored string) (*Blocklist, error) {
+	lines, err := pasted.Lines(stored, wordLinesMax)
+	if err != nil {
+		return nil, err
+	}
+	var words []string
+	for _, line := range lines {
+		words = append(words, wordsIn(line.Text)...)
+	}
+	return NewBlocklist(slices.DeleteFunc(words, isEmptyWord)), nil
+}
+
+// ReadWords reads words that line breaks, commas, semicolons or tabs separate. In a table, it reads the given columns.
+// If they are nil, it leaves out the columns of numbers and ratings. It returns an error only for a list that is too long.
+func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
+	lines, err := pasted.Lines(text, wordLinesMax)
+	if err != nil {
+		return nil, err
+	}
+	errLong := fmt.Errorf("the list has more than %d words: shorten it", BlockedWordsMax)
+	if countFunc(text, separatesWords) > wordCellsMax {
+		return nil, errLong
+	}
+	list := &WordList{}
+	table := findWordTable(lines)
+	if table != nil {
+		if columns == nil {
+			columns = table.columns
+		}
+		list.Table = pasted.NewTable(table.rows, columns)
+	}
+	seen := map[string]bool{}
+	for _, line := range lines {
+		if table != nil && line.Number == table.headingLine {
+			list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, pasted.Shorten(line.Text), WordIsHeading})
+			continue
+		}
+		if table != nil {
+			line.Text = chosenCells(line.Text, columns)
+		}
+		for _, word := range wordsIn(line.Text) {
+			switch {
+			case seen[word]:
+			case utf8.RuneCountInString(word) > BlockedWordCharsMax:
+				list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, word, WordIsLong})
+			case isEmptyWord(word):
+				list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, word, WordIsEmpty})
+			default:
+				list.Words = append(list.Words, word)
+			}
+			seen[word] = true
+			if len(list.Words) > BlockedWordsMax {
+				return nil, errLong
+			}
+			if len(list.LeftOut) > leftOutWordsMax {
+				return nil, list.LeftOut[0].fault()
+			}
+		}
+	}
+	return list, nil
+}
+
+// doubleQuotes are removed from the ends of a word even if they have no partner, as in `"rat, toad"`.
+const doubleQuotes = `"“”„«»`
+
+func separatesWords(r rune) bool {
+	return strings.ContainsRune(",;，；、", r) || unicode.IsControl(r)
+}
+
+// wordsIn splits a line into its words, and removes their numbers, bullets and quotes.
+func wordsIn(line string) (words []string) {
+	for word := range strings.FieldsFuncSeq(line, separatesWords) {
+		_, word = pasted.CutMarker(strings.TrimSpace(word))
+		word = pasted.Unquote(strings.Trim(pasted.Unquote(word), doubleQuotes))
+		if word != "" {
+			words = append(words, word)
+		}
+	}
+	return words
+}
+
+// isEmptyWord reports whether a word has only asterisks and characters that names are compared without.
+func isEmptyWord(word string) bool {
+	return !slices.ContainsFunc(plainChars(word), func(char rune) bool { return char != '*' && !isWordSeparator(char) })
+}
+
+func countFunc(text string, matches func(rune) bool) (count int) {
+	for _, r := range text {
+		if matches(r) {
+			count++
+		}
+	}
+	return count
+}
