@@ -1473,6 +1473,21 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/BlockedNames"}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/blocked-words/preview:
+    servers: [{url: "http://localhost:8081"}]
+    post:
+      tags: [operators]
+      operationId: adminPreviewBlockedWords
+      summary: Show the words in a pasted list, and try a name against them
+      description: Nothing changes. A list with more than 20,000 words gets 413.
+      security: [{admin: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PastedWords"}}
+      responses:
+        "200": {$ref: "#/components/responses/WordsPreview"}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/people:
     servers: [{url: "http://localhost:8081"}]
     get:
@@ -2746,6 +2761,20 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/BlockedNames"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/desk/blocked-words/preview:
+    post:
+      tags: [desk]
+      operationId: deskPreviewBlockedWords
+      summary: Show the words in a pasted list, and try a name against them (host)
+      description: Nothing changes. A list with more than 20,000 words gets 413.
+      security: [{cookie: []}, {token: []}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/PastedWords"}}
+      responses:
+        "200": {$ref: "#/components/responses/WordsPreview"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/desk/people:
     get:
       tags: [desk]
@@ -3612,6 +3641,10 @@ components:
       description: The words, one on each line.
       content:
         application/json: {schema: {$ref: "#/components/schemas/BlockedWords"}}
+    WordsPreview:
+      description: What the list would block.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/WordsPreview"}}
     BlockedNames:
       description: At most 200 names. Groups and templates come first.
       content:
@@ -4096,6 +4129,47 @@ components:
             The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have
             this ID, and send their version as `base`. Nodes of 0.6.0 and older leave it out.
         text: {type: string}
+    PastedWords:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text: {type: string}
+        columns:
+          type: array
+          items: {$ref: "#/components/schemas/PastedColumn"}
+          description: The columns of a table. Without it, numbers and ratings are left out.
+        name: {type: string, description: A name to try.}
+    WordsPreview:
+      type: object
+      required: [words, left_out]
+      additionalProperties: false
+      properties:
+        words: {type: array, items: {$ref: "#/components/schemas/PreviewedWord"}}
+        left_out: {type: array, items: {$ref: "#/components/schemas/LeftOutWord"}}
+        table: {$ref: "#/components/schemas/PastedTable"}
+        blocked_by: {type: string, description: "The word that blocks the name, if there is one."}
+    PreviewedWord:
+      type: object
+      required: [word]
+      additionalProperties: false
+      properties:
+        word: {type: string, description: The word as it would be saved.}
+        masked: {type: boolean, description: "Its asterisks stand for letters, so it blocks only itself."}
+        longer:
+          type: array
+          items: {type: string}
+          description: >-
+            Up to three ordinary names, or names on the board, that the word blocks only because of its `*`.
+            For a word without one, those that a `*` at its end would block.
+    LeftOutWord:
+      type: object
+      required: [line, text, reason]
+      additionalProperties: false
+      properties:
+        line: {type: integer}
+        text: {type: string}
+        reason: {type: string, enum: [heading, long, not_a_word]}
     BlockedName:
       type: object
       required: [kind, name, word]

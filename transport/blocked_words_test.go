@@ -80,6 +80,26 @@ func TestExistingNamesWithABlockedWordAreListed(t *testing.T) {
 	wantListed("group Rat pack: rat, template Dot: dot")
 }
 
+func TestWordsArePreviewedBeforeTheyAreSaved(t *testing.T) {
+	h := startRealNamed(t, "")
+	h.join("Wormwood")
+	preview := func(body string) response { return h.admin("POST", "/admin/v1/blocked-words/preview", body) }
+	for body, want := range map[string]string{
+		`{"text":"1. worm\n2. f***\n3. ratn*","name":"W0rm"}`: `{"words":[{"word":"worm","longer":["Wormwood"]},` +
+			`{"word":"f***","masked":true},{"word":"ratn*","longer":["Ratna"]}],"left_out":[],"blocked_by":"worm"}`,
+		`{"text":"idiot\n---","name":"Idiots"}`: `{"words":[{"word":"idiot"}],` +
+			`"left_out":[{"line":2,"text":"---","reason":"not_a_word"}]}`,
+		`{"text":"x,toad\ny,newt","columns":["","word"]}`: `{"words":[{"word":"toad"},{"word":"newt"}],"left_out":[],` +
+			`"table":{"rows":[["x","toad"],["y","newt"]],"columns":["","word"]}}`,
+	} {
+		if got := strings.TrimSpace(string(preview(body).body)); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", body, got, want)
+		}
+	}
+	wantStatus(t, "a name with a word that was only previewed", h.login("Worm"), 200)
+	wantProblem(t, "too long", preview(`{"text":"`+strings.Repeat(`rat\n`, 100_000)+`"}`), 413, problem.TooLarge)
+}
+
 func TestBlockedWordsAreNotPublic(t *testing.T) {
 	h := startRealNamed(t, "")
 	id := h.blockWords("rat")

@@ -155,6 +155,7 @@ var scenarios = []scenario{
 	{host, "POST /invites/preview", `{"text":"Name;Age\nGus;9"}`, 200},
 	{host, "GET /blocked-words", "", 200},
 	{host, "GET /blocked-words/names", "", 200},
+	{host, "POST /blocked-words/preview", `{"text":"word,rating\nrat,1\nf***,2","name":"Rat"}`, 200},
 	{host, "POST /people/link", `{"user":"Gus"}`, 200},
 	{host, "POST /people/erase", `{"user":"bob"}`, 200},
 	{host, "POST /invites/revoke", `{"invites":["Gus"]}`, 200},

@@ -32,6 +32,7 @@ func (h *BlockedWords) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: path, Role: route.Host, Handle: h.getWords},
 		{Method: "GET", Path: path + "/names", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.getNames},
+		{Method: "POST", Path: path + "/preview", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postPreview},
 	}
 }
 

@@ -1,0 +1,81 @@
+package roster
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/internal/pasted"
+	"github.com/placed-board/placed/transport/httpjson"
+)
+
+const (
+	// wordListBytesMax bounds the request of a preview. A longer one gets 413.
+	wordListBytesMax = 4 << 20
+	// exampleOwnersMax is how many of the board's own names are searched for examples. The others are not.
+	exampleOwnersMax = 500
+	// examplesMax is how many examples a word gets.
+	examplesMax = 3
+)
+
+// WordsPreview is the answer to POST /blocked-words/preview.
+type WordsPreview struct {
+	Words     []PreviewedWord     `json:"words"`
+	LeftOut   []names.LeftOutWord `json:"left_out"`
+	Table     *pasted.Table       `json:"table,omitempty"`
+	BlockedBy string              `json:"blocked_by,omitempty"` // the word that blocks the request's name
+}
+
+// PreviewedWord is a word as it would be saved.
+type PreviewedWord struct {
+	Word   string   `json:"word"`
+	Masked bool     `json:"masked,omitempty"`
+	Longer []string `json:"longer,omitempty"` // see names.Blocklist.LongerNames
+}
+
+// postPreview answers POST /blocked-words/preview with what a text would block. It changes nothing.
+func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error {
+	var body struct {
+		Text    string          `json:"text"`
+		Columns []pasted.Column `json:"columns"`
+		Name    string          `json:"name"`
+	}
+	if err := httpjson.Read(w, r, wordListBytesMax, &body); err != nil {
+		return err
+	}
+	if err := pasted.CheckColumns(body.Columns, pasted.Word); err != nil {
+		return unusableList(err)
+	}
+	read, err := names.ReadWords(body.Text, body.Columns)
+	if err != nil {
+		return longList(err)
+	}
+	examples, err := h.exampleNames(r.Context())
+	if err != nil {
+		return err
+	}
+	list := names.NewBlocklist(read.Words)
+	longer := list.LongerNames(examples, examplesMax)
+	preview := WordsPreview{
+		Words:     make([]PreviewedWord, len(read.Words)),
+		LeftOut:   append([]names.LeftOutWord{}, read.LeftOut...),
+		Table:     read.Table,
+		BlockedBy: list.Find(pasted.Shorten(body.Name)),
+	}
+	for i, word := range read.Words {
+		preview.Words[i] = PreviewedWord{Word: word, Masked: names.IsMasked(word), Longer: longer[word]}
+	}
+	return httpjson.Write(w, http.StatusOK, preview)
+}
+
+// exampleNames returns names of the board's players and guests, and then ordinary ones.
+func (h *BlockedWords) exampleNames(ctx context.Context) ([]string, error) {
+	isChosen := func(entry *board.NameEntry) bool { return !names.IsAssigned(entry.FullName()) }
+	owners, _, err := h.Directory.Search(ctx, isChosen, "", exampleOwnersMax)
+	var examples []string
+	for _, entry := range owners {
+		examples = append(examples, string(entry.FullName()))
+	}
+	return append(examples, names.OrdinaryNames...), err
+}
