@@ -102,6 +102,46 @@ check("a pupil needs his card", async () => {
   await signedInAs(computer, "Bob Rat");
 });
 
+check("the teacher sees what her words block, and tries names before she saves", async () => {
+  const words = teacher.getByLabel("Words that names may not have");
+  const tryName = async (name, verdict) => {
+    await teacher.getByLabel("Try a name").fill(name);
+    await waitVisible(teacher, verdict);
+  };
+  await tab(teacher, "people");
+  await waitState(teacher, "Blocked words", "None");
+  await section(teacher, "Blocked words");
+  await words.fill("1. idiot\n2. “ant”\n3. f***\n4. newt toad");
+  await waitVisible(teacher, "Longer forms would block Anthony, Anton");
+  await tryName("Fiona", "“Fiona” is allowed.");
+  await tryName("Idiots", "“Idiots” is allowed.");
+  await teacher.getByRole("checkbox", { name: "idiot: Longer forms" }).press("Space");
+  await waitVisible(teacher, "“Idiots” is blocked by “idiot*”.");
+  assert.equal(await teacher.locator(":focus").getAttribute("aria-label"), "idiot: Longer forms");
+  assert.doesNotMatch(await teacher.innerText("#desk"), /Also blocks|blocks? nothing|Which columns/);
+  await teacher.getByRole("checkbox", { name: "ant: Longer forms" }).check();
+  await waitVisible(teacher, "Also blocks Anthony, Anton");
+  await checkDesk(teacher, "words-preview");
+  await press(teacher, "Block each word");
+  await waitVisible(teacher, "5 words");
+  await press(teacher, "Block longer forms of 2 words");
+  await press(teacher, "Save");
+  await waitState(teacher, "Blocked words", "5 words");
+  assert.equal((await adminApi("blocked-words", "GET")).text, "idiot*\nant*\nf***\nnewt*\ntoad*");
+  await waitVisible(teacher, "No existing name");
+
+  await words.evaluate((field) => (field.value = "Word\tRating\nweasel\t1\nskunk\t3")); // no preview starts
+  await press(teacher, "Save");
+  await waitVisible(teacher, "Not saved yet");
+  await waitVisible(teacher, "Which columns have the words?");
+  await tryName("Team 1", "“Team 1” is allowed.");
+  await checkDesk(teacher, "words-table");
+  await press(teacher, "Save");
+  await waitState(teacher, "Blocked words", "2 words");
+  assert.equal((await adminApi("blocked-words", "GET")).text, "weasel\nskunk");
+  await section(teacher, "Blocked words");
+});
+
 check("the teacher blocks 10,000 words, and renames the pupil who has one", async () => {
   await tab(teacher, "people");
   await section(teacher, "Blocked words");

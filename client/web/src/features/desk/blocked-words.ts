@@ -8,7 +8,8 @@ import { mergeLines } from "./edits.ts";
 import { confirmRename } from "./person.ts";
 import { openGroup } from "./player-groups.ts";
 import { codeOf } from "./server.ts";
-import { field, hint, item, list, section, type Child, type Part } from "./widgets.ts";
+import { hint, item, list, section, type Child, type Part } from "./widgets.ts";
+import { WordEditor } from "./word-editor.ts";
 import { upload } from "../setup/upload.ts";
 
 /** The names come first, so that a phone shows them after Save. */
@@ -18,7 +19,23 @@ export function blockedWordsSection(desk: Desk): Part {
     listId() && desk.load<BlockedNames>("blocked-words/names", (found) => existingNames(desk, found)),
     desk.load<BlockedWords>("blocked-words", (saved) => [wordsForm(desk, saved)]),
   ];
-  return section(t("desk.blockedWords"), () => "", build, () => [listId(), desk.revision]);
+  return section(t("desk.blockedWords"), wordCount(desk), build, () => [listId(), desk.revision]);
+}
+
+/** Returns a function that says how many words are blocked. It fetches each list once, and says nothing meanwhile. */
+function wordCount(desk: Desk): () => string {
+  const texts = new Map([["", t("desk.none")]]); // by the list's ID
+  const fetchCount = async (id: string) => {
+    texts.set(id, "");
+    const { text } = await desk.server.get<BlockedWords>("blocked-words");
+    texts.set(id, t("desk.blockedWords.count", { n: text.split("\n").filter(Boolean).length }));
+    desk.onChange();
+  };
+  return () => {
+    const id = desk.settings.blocked_words_id ?? "";
+    if (!texts.has(id)) fetchCount(id).catch(() => texts.delete(id)); // the next summary tries again
+    return texts.get(id) ?? "";
+  };
 }
 
 /** The words come with their ID, because the desk's settings may be older or newer than they are. */
@@ -26,17 +43,15 @@ function wordsForm(desk: Desk, saved: BlockedWords): HTMLElement {
   // A node of 0.6.0 sends no ID.
   const settingsOf = ({ id = desk.settings.blocked_words_id ?? "" }) => ({ ...desk.settings, blocked_words_id: id });
   const draft = new Draft(desk);
-  const attributes = { rows: 4, autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
-  const words = h("textarea", attributes, saved.text);
+  const editor = new WordEditor(desk, saved.text);
   let base = { text: saved.text, settings: settingsOf(saved) }; // what the text in the field was edited from
   const merge = async () => {
     const theirs = await desk.server.get<BlockedWords>("blocked-words");
-    words.value = mergeLines(base.text, words.value, theirs.text);
+    editor.text = mergeLines(base.text, editor.text, theirs.text);
     base = { text: theirs.text, settings: settingsOf(theirs) };
   };
   const save = async () => {
-    const isEmpty = words.value.trim() === "";
-    const { id } = isEmpty ? { id: "" } : await upload<{ id: string }>(desk, "attachments/blocked_words", words.value);
+    const id = await storeWords(desk, await editor.reviewedWords());
     try {
       await draft.save({ blocked_words_id: id }, base.settings);
     } catch (err) {
@@ -45,13 +60,18 @@ function wordsForm(desk: Desk, saved: BlockedWords): HTMLElement {
       throw new Refused(t("desk.blockedWords.merged"), "stale");
     }
   };
-  const form = draft.form(
-    field(t("desk.blockedWords.label"), words),
-    hint(t("desk.blockedWords.hint")),
-    desk.submit(t("desk.save"), save),
-  );
+  const saveBar = h("div", { class: "desk-row desk-sticky" }, desk.submit(t("desk.save"), save));
+  const form = draft.form(...editor.elements(), saveBar);
   form.classList.add("desk-list-form");
   return form;
+}
+
+/** Returns the ID of the stored list, or "" for no words. */
+async function storeWords(desk: Desk, words: readonly string[]): Promise<string> {
+  if (words.length === 0) return "";
+  // Without quotes, the server would doubt that a list's only line is one phrase.
+  const text = words.length === 1 ? `"${words[0]}"` : words.join("\n");
+  return (await upload<{ id: string }>(desk, "attachments/blocked_words", text)).id;
 }
 
 function existingNames(desk: Desk, { names, more }: BlockedNames): Child[] {
