@@ -195,7 +195,8 @@ func (l *List) Certain() ([]Entry, error) {
 	var faults []string
 	for _, entry := range entries {
 		if entry.fault != nil {
-			faults = append(faults, fmt.Sprintf("%q in line %d (%v)", pasted.Shorten(entry.Text), entry.Line, entry.fault))
+			text := pasted.Shorten(entry.Text)
+			faults = append(faults, fmt.Sprintf("%q in line %d (%v)", text, entry.Line, entry.fault))
 		}
 	}
 	if len(faults) > faultsMax {

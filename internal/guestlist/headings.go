@@ -36,7 +36,8 @@ var (
 		`^(from|subject|date|sent|von|betreff|datum|gesendet|de|asunto|fecha|objet|od|temat|data) ?: `)
 	// vagueHeading matches what is probably a heading in the first line, and a name elsewhere.
 	vagueHeading = regexp.MustCompile(
-		`(?i)^((guest|player|participant|attendee|invitee|member|user|handle|login|discord|twitch)s?|people|gast|spieler)$`)
+		`(?i)^((guest|player|participant|attendee|invitee|member|user|handle|login|discord|twitch)s?|` +
+			`people|gast|spieler)$`)
 	// summaryRow matches the joined cells of a row of sums, and of the rows that gradebooks add to the pupils'.
 	summaryRow = regexp.MustCompile(`(?i)^((grand total|totals?|summe|gesamt|razem):?( +-?\d[\d.,]*)+$|` +
 		`(date|points|points possible|class average|student, test)($| +[\d(]| +\pL+\.? \d))`)

@@ -88,7 +88,7 @@ func OpenBlocklist(stored string) (*Blocklist, error) {
 }
 
 // ReadWords reads words that line breaks, commas, semicolons or tabs separate. In a table, it reads the given columns.
-// If they are nil, it leaves out the columns of numbers and ratings. It returns an error only for a list that is too long.
+// If they are nil, it leaves out the columns of numbers and ratings. It refuses only a list that is too long.
 func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 	lines, err := pasted.Lines(text, wordLinesMax)
 	if err != nil {

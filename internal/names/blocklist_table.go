@@ -12,7 +12,8 @@ import (
 
 var (
 	// wordHeading matches the heading of a column of words, in the languages of the page.
-	wordHeading = regexp.MustCompile(`(?i)^((bad |blocked )?words?|terms?|text|phrases?|wort|wörter|palabras?|mots?|słow[oa])$`)
+	wordHeading = regexp.MustCompile(
+		`(?i)^((bad |blocked )?words?|terms?|text|phrases?|wort|wörter|palabras?|mots?|słow[oa])$`)
 	// rating matches what tables say about a word.
 	rating = regexp.MustCompile(`(?i)^([\d.,/%]+|mild|medium|moderate|strong|severe|low|high|yes|no|true|false)$`)
 )

@@ -72,8 +72,8 @@ func TestWordsBlockNoOrdinaryNames(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"Fiona": "", "Tom F.": "", "Jack": "", "Grant": "", "Peter": "", "Petér": "", "ハカ": "", "パカ": "",
-		"F***": "f***", "Ant": "ant", "Weasel": "weasel", "PÉTER": "péter", "p.é.t.ë.r": "péter", "バカ": "バカ", "ﾊﾞｶ": "バカ",
-		"ΜΑΛΑΚΑΣ": "μαλάκας", "Toadstool": "**toad**",
+		"F***": "f***", "Ant": "ant", "Weasel": "weasel", "PÉTER": "péter", "p.é.t.ë.r": "péter",
+		"バカ": "バカ", "ﾊﾞｶ": "バカ", "ΜΑΛΑΚΑΣ": "μαλάκας", "Toadstool": "**toad**",
 	} {
 		if parsed.Find(name) != want || stored.Find(name) != want {
 			t.Errorf("%q: got %q and %q, want %q", name, parsed.Find(name), stored.Find(name), want)
@@ -133,7 +133,8 @@ func TestUnclearWordListsAreRefused(t *testing.T) {
 
 func TestLongerNames(t *testing.T) {
 	list := NewBlocklist([]string{"ant", "*rat*", "ann*", "f***", "idiot"})
-	got := list.LongerNames([]string{"Ant", "Anton", "Grant", "Pirate", "Big Rat", "Ann", "Fiona", "Antje", "Anthea"}, 2)
+	names := []string{"Ant", "Anton", "Grant", "Pirate", "Big Rat", "Ann", "Fiona", "Antje", "Anthea"}
+	got := list.LongerNames(names, 2)
 	if want := "map[*rat*:[Pirate] ant:[Anton Antje]]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}

@@ -239,6 +239,17 @@ chapter("the host's desk", async () => {
   await tab(host, "people");
   await touch(host, host.locator("#desk summary").first());
   await stop(host, "desk-joining", "#desk");
+  await touch(host, host.locator("#desk details[open] details summary").first());
+  await host.fill(".desk-list-form textarea", "7b\nName\tVorname\tKlasse\nLee\tAnn\t7b\ncy@example.org\t\t7b");
+  await touch(host, host.locator(".desk-list-form .main"));
+  await stop(host, "desk-pasted-class", ".desk-columns");
+  await touch(host, host.locator(".desk-foot button").first());
+  await touch(host, host.locator('#desk details[name="desk"] > summary:visible').nth(4));
+  await host.fill(".desk-list-form:has(input) textarea", "1. idiot\n2. ant*\n3. f***\n4. blöde Kuh");
+  await host.fill(".desk-list-form input", "Anton");
+  await host.waitForSelector(".desk-verdict.blocked");
+  await stop(host, "desk-blocked-words", "#desk");
+  await touch(host, host.locator("#desk summary").first());
   await adminApi("invites", "POST", { names: ["Maximiliane Schwarzenberger", "Noor"] });
   await touch(host, host.locator("#desk details[open] summary").nth(1));
   const card = host.locator("#desk details[open] li").first();

@@ -28,11 +28,11 @@ type BlockedWords struct {
 
 // Routes returns the routes of blocked words.
 func (h *BlockedWords) Routes() []route.Route {
-	const path = "/blocked-words"
+	const path, timeout = "/blocked-words", staff.SearchTimeout
 	return []route.Route{
 		{Method: "GET", Path: path, Role: route.Host, Handle: h.getWords},
-		{Method: "GET", Path: path + "/names", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.getNames},
-		{Method: "POST", Path: path + "/preview", Role: route.Host, Timeout: staff.SearchTimeout, Handle: h.postPreview},
+		{Method: "GET", Path: path + "/names", Role: route.Host, Timeout: timeout, Handle: h.getNames},
+		{Method: "POST", Path: path + "/preview", Role: route.Host, Timeout: timeout, Handle: h.postPreview},
 	}
 }
 

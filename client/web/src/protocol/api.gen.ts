@@ -318,6 +318,34 @@ export type BlockedWords = {
     readonly id?: string;
     readonly text: string;
 };
+export type PastedWords = {
+    readonly text: string;
+    /** @description The columns of a table. Without it, numbers and ratings are left out. */
+    readonly columns?: readonly PastedColumn[];
+    /** @description A name to try. */
+    readonly name?: string;
+};
+export type WordsPreview = {
+    readonly words: readonly PreviewedWord[];
+    readonly left_out: readonly LeftOutWord[];
+    readonly table?: PastedTable;
+    /** @description The word that blocks the name, if there is one. */
+    readonly blocked_by?: string;
+};
+export type PreviewedWord = {
+    /** @description The word as it would be saved. */
+    readonly word: string;
+    /** @description Its asterisks stand for letters, so it blocks only itself. */
+    readonly masked?: boolean;
+    /** @description Up to three ordinary names, or names on the board, that the word blocks only because of its `*`. For a word without one, those that a `*` at its end would block. */
+    readonly longer?: readonly string[];
+};
+export type LeftOutWord = {
+    readonly line: number;
+    readonly text: string;
+    /** @enum {string} */
+    readonly reason: "heading" | "long" | "not_a_word";
+};
 export type BlockedName = {
     /** @enum {string} */
     readonly kind: "player" | "group" | "template";
