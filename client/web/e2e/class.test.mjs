@@ -86,6 +86,7 @@ check("the teacher points at the columns, and sees every line that gets no card"
 });
 
 check("an endless paste is refused before it reaches the field", async () => {
+  await press(teacher, "Add names");
   await teacher.getByLabel("Your guests' names").fill("Ann");
   await teacher.keyboard.insertText("Ann\n".repeat(100_000));
   await waitVisible(teacher, "at most 250 names");
@@ -113,8 +114,8 @@ check("the teacher sees what her words block, and tries names before she saves",
   await section(teacher, "Blocked words");
   await words.fill("1. idiot\n2. “ant”\n3. f***\n4. newt toad");
   await waitVisible(teacher, "Longer forms would block Anthony, Anton");
-  await tryName("Fiona", "“Fiona” is allowed.");
-  await tryName("Idiots", "“Idiots” is allowed.");
+  await tryName("Fiona", "No word blocks “Fiona”.");
+  await tryName("Idiots", "No word blocks “Idiots”.");
   await teacher.getByRole("checkbox", { name: "idiot: Longer forms" }).press("Space");
   await waitVisible(teacher, "“Idiots” is blocked by “idiot*”.");
   assert.equal(await teacher.locator(":focus").getAttribute("aria-label"), "idiot: Longer forms");
@@ -134,7 +135,7 @@ check("the teacher sees what her words block, and tries names before she saves",
   await press(teacher, "Save");
   await waitVisible(teacher, "Not saved yet");
   await waitVisible(teacher, "Which columns have the words?");
-  await tryName("Team 1", "“Team 1” is allowed.");
+  await tryName("Team 1", "No word blocks “Team 1”.");
   await checkDesk(teacher, "words-table");
   await press(teacher, "Save");
   await waitState(teacher, "Blocked words", "2 words");

@@ -43,9 +43,9 @@ export function wordsView(desk: Desk, { words, left_out }: WordsPreview, replace
       h("strong", {}, t("desk.blockedWords.count", { n: words.length })),
       hint(t("desk.blockedWords.longerHint")),
     ) : "",
+    harmless.length > 1 ? desk.button(t("desk.blockedWords.tickAll", { n: harmless.length }), tickAll) : "",
     list(shown.map((word) => wordItem(desk, word, known, replace))),
     hidden > 0 ? hint(t("desk.blockedWords.hidden", { n: hidden })) : "",
-    harmless.length > 1 ? desk.button(t("desk.blockedWords.tickAll", { n: harmless.length }), tickAll) : "",
   ];
 }
 
