@@ -45,6 +45,7 @@ export function columnPicker(
     h("tr", {}, ...lists.map((list) => h("td", {}, list))),
     ...table.rows.map((cells) => h("tr", {}, ...cells.map((cell) => h("td", { dir: "auto" }, cell)))),
   ));
+  picker.style.setProperty("--columns", String(lists.length));
   // The first chosen column may lie beyond the edge of the desk.
   requestAnimationFrame(() => {
     const cell = lists.find((list) => list.value !== "")?.parentElement;
