@@ -115,6 +115,7 @@ export class WordEditor {
     const verdict = t(word ? "desk.blockedWords.refused" : "desk.blockedWords.allowed", { name, word: word ?? "" });
     this.#verdict.classList.toggle("blocked", word !== undefined);
     this.#verdict.replaceChildren(name && verdict);
+    if (document.activeElement === this.#name) this.#verdict.scrollIntoView({ block: "nearest" });
   }
 
   #showWords(preview: WordsPreview): void {
