@@ -121,7 +121,8 @@ func (s *Service) describeCrowd(ctx context.Context, hits, all []board.TileChang
 			p.Tiles++
 		}
 	}
-	crowd := Crowd{Kind: kind, Rect: parties.Bounds(hits), SinceMs: hits[0].AtMs, More: len(painters) > board.PaintersLimitMax}
+	crowd := Crowd{Kind: kind, Rect: parties.Bounds(hits), SinceMs: hits[0].AtMs}
+	crowd.More = len(painters) > board.PaintersLimitMax
 	crowd.People, err = s.describePainters(ctx, painters[:min(len(painters), board.PaintersLimitMax)])
 	return crowd, err
 }

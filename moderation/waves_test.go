@@ -166,7 +166,8 @@ func TestThinDrawingInTwoColoursIsOneCrowd(t *testing.T) {
 		for _, i := range []int{0, 40, 63, 127} {
 			got := countKinds(partyOf(raid[i], changes))
 			if got["artist"] > 0 || got["raider"] < pace.raidersMin {
-				t.Errorf("a tile every %d ms: the crowd of %+v has %v, want the raiders, and no artist", pace.stepMs, raid[i], got)
+				t.Errorf("a tile every %d ms: the crowd of %+v has %v, want the raiders, and no artist",
+					pace.stepMs, raid[i], got)
 			}
 		}
 	}

@@ -103,10 +103,10 @@ func rulesFor(spot Spot) []rule {
 	asConfetti := func(p placement) (likeness, bool) {
 		return likeness{}, p.isOnTop && len(coloursBy[p.User]) > fewColours
 	}
-	// A troll keeps taking new names, and paints in several places.
+	// A troll takes a new name for every tile, and paints in several places.
 	byThrowawayNames := func(p placement) (likeness, bool) {
 		network := spot.Networks[p.User]
-		return likeness{network: network, colour: p.Colour}, network != "" && tilesBy[p.User] <= fewTiles
+		return likeness{network: network, colour: p.Colour}, network != "" && tilesBy[p.User] == 1
 	}
 	return []rule{
 		{likenessOf: byOnePerson, squareTiles: ownSquareTiles, turnsMax: noLimit},
