@@ -35,7 +35,8 @@ export async function waitState(page, title, state) {
 export const entry = (page, hasText) => page.locator("#desk li", { hasText }).first();
 export const picture = (page, hasText) => page.locator(".desk-party", { hasText }).first();
 /** A person's card: beside a small party, or with within = ".desk-people" among those before a ban. */
-export const person = (page, hasText, within = ".desk-members") => page.locator(`${within} .desk-person`, { hasText }).first();
+export const person = (page, hasText, within = ".desk-members") =>
+  page.locator(`${within} .desk-person`, { hasText }).first();
 export const waitVisible = (page, hasText, selector = "#desk") => page.locator(selector).getByText(hasText).filter({ visible: true }).first().waitFor();
 
 /** The labels of the desk's highlighted buttons that are on screen. */

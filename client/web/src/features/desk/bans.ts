@@ -171,7 +171,8 @@ export async function confirmBan(desk: Desk, users: readonly string[], options: 
 function latestTiles(desk: Desk, user: string): HTMLElement {
   const frame = h("div", { class: "desk-latest" });
   const show = ({ items }: HistoryPage) => {
-    frame.append(personPicture(desk, pictureOfHistory(items)), hint(t("desk.person.latest", { user: userWords(user) })));
+    const caption = hint(t("desk.person.latest", { user: userWords(user) }));
+    frame.append(personPicture(desk, pictureOfHistory(items)), caption);
   };
   desk.server.get<HistoryPage>(`users/${encodeURIComponent(user)}/history?limit=${LATEST_TILES}`)
     .then(show, () => frame.append(hint(t("desk.noPicture"))));

@@ -42,7 +42,8 @@ export async function showPartiesOfReport(desk: Desk, report: Report): Promise<v
     if (painter) desk.openStep({ title: painter.title, body: [painter.element, dismissButton(desk, report)] });
     showSearchFailure(desk, err, report);
   };
-  return findParties(desk, { report: report.id }).then((found) => showParties(desk, found, report, painter), showFailure);
+  const show = (found: Parties) => showParties(desk, found, report, painter);
+  return findParties(desk, { report: report.id }).then(show, showFailure);
 }
 
 function listPainters(desk: Desk, rect: Rect, period?: Period): void {
@@ -237,7 +238,7 @@ class PartiesStep {
     this.#more.hidden = this.#cards.every((card) => !card.element.hidden);
   }
 
-  /** A card shows who is left out. It loses its tick if that is everybody, unless the people's own pictures are open. */
+  /** A card shows who is left out. If that is everybody, it loses its tick, unless their own pictures are open. */
   #updateTicks({ party, box, members }: PartyCard): void {
     const kept = this.#people.without(party.users);
     if (kept.length === 0 && !isLarge(party) && !this.#ban.checked) box.checked = false;

@@ -61,8 +61,9 @@ export class PeopleCheck {
     const request = JSON.stringify(body);
     if (request === this.#request) return this.#loading;
     this.#request = request;
+    const ask = () => this.#desk.server.send<PersonPicture[]>("POST", "pictures", body, false);
     const load = async () => {
-      const people = users.length > 0 ? await this.#desk.server.send<PersonPicture[]>("POST", "pictures", body, false) : [];
+      const people = users.length > 0 ? await ask() : [];
       if (request === this.#request) this.#fill(people);
     };
     this.#loading = load().catch((err) => {
