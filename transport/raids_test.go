@@ -184,6 +184,19 @@ func TestThoseWhoStillPaintLikeTheRemovedAreFound(t *testing.T) {
 	wantStatus(t, "an unknown removal", p.admin("GET", "/admin/v1/raid?removal=none", ""), 404)
 }
 
+// A troll who paints the very tiles that a removal has restored must not pass for an opponent of the removed one.
+func TestSomebodyWhoRedrawsTheRemovedTilesIsFound(t *testing.T) {
+	p := startParty(t)
+	const placements = partyGuests*flagWidth + 6
+	p.scribble(7, 10)
+	query := "removal=" + p.remove(7, placements)
+	p.scribble(8, 10)
+	p.awaitActivity(placements + 6)
+	if got, want := p.crowds(query), []string{"spot [Guest8] spared 0"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // A program that reads bursts must not hear of the opening of a party.
 func TestAnOpeningIsNoBurst(t *testing.T) {
 	p := startParty(t)

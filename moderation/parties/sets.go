@@ -27,7 +27,8 @@ func newSets(placements []placement) *sets {
 	s := &sets{placements: placements, owners: make([]*set, len(placements))}
 	for i, p := range placements {
 		s.owners[i] = &set{members: []int{i}, colours: map[board.Colour]int{p.Colour: 1}}
-		if p.Covers && p.below != none {
+		// Covers may refer to a stamp or a rollback in between, which is not among the placements.
+		if p.Covers && p.below != none && placements[p.below].Colour != p.Colour {
 			addCovered(s.owners[i], s.owners[p.below], 1)
 		}
 	}
