@@ -128,10 +128,12 @@ export class WordEditor {
       const picker = table ? [hint(t("desk.blockedWords.columns")), columnPicker(table, ["word"], choose)] : [];
       this.#picker.replaceChildren(...picker);
     }
-    const controls = () => [...this.#view.querySelectorAll<HTMLElement>("input, button")];
-    const focused = controls().indexOf(document.activeElement as HTMLElement);
+    const focused = this.#view.querySelector(":focus");
     this.#view.replaceChildren(...wordsView(this.#desk, preview, this.#replacer(preview)));
-    if (focused >= 0) (controls()[focused] ?? controls().pop())?.focus({ preventScroll: true });
+    if (focused === null) return;
+    const boxes = [...this.#view.querySelectorAll("input")];
+    const same = boxes.find((box) => box.getAttribute("aria-label") === focused.getAttribute("aria-label"));
+    (same ?? boxes[0])?.focus({ preventScroll: true });
   }
 
   /** Returns a function that rewrites the field with a preview's words, after some changes. */

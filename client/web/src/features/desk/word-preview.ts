@@ -36,6 +36,7 @@ export function wordsView(desk: Desk, { words, left_out }: WordsPreview, replace
   const harmless = words.filter(mayBlockLonger);
   const known = new Set(words.map(({ word }) => withoutWildcards(word)));
   const tickAll = () => replace(new Map(harmless.map(({ word }) => [word, `${word}*`])));
+  const tickAllButton = desk.button(t("desk.blockedWords.tickAll", { n: harmless.length }), tickAll);
   return [
     left_out.length > 0 ? warning(t("desk.blockedWords.leftOut", { n: left_out.length })) : "",
     list(left_out.slice(0, SHOWN_MAX).map((line) => leftOutItem(desk, line, replace))),
@@ -43,7 +44,7 @@ export function wordsView(desk: Desk, { words, left_out }: WordsPreview, replace
       h("strong", {}, t("desk.blockedWords.count", { n: words.length })),
       hint(t("desk.blockedWords.longerHint")),
     ) : "",
-    harmless.length > 1 ? desk.button(t("desk.blockedWords.tickAll", { n: harmless.length }), tickAll) : "",
+    words.length > 1 && harmless.length > 0 ? tickAllButton : "",
     list(shown.map((word) => wordItem(desk, word, known, replace))),
     hidden > 0 ? hint(t("desk.blockedWords.hidden", { n: hidden })) : "",
   ];
