@@ -20,7 +20,7 @@ import (
 )
 
 // judgedScenes begins with eleven attacks, a bot, a rude name, and seven peaceful scenes. Each ten have both kinds.
-// Four attacks with bystanders follow.
+// Fourteen attacks with bystanders follow.
 var judgedScenes = []string{
 	"a crowd paints a skull on a defended flag, at 30 s",
 	"a flag is falsely reported, at 5 s",
@@ -48,6 +48,17 @@ var judgedScenes = []string{
 	"twenty write a word, while three add whiskers to the cat, at 5 s",
 	"four draw separately on the class's sky, at 5 s",
 	"a pupil cuts CLASS to its last three letters, at 5 s",
+
+	"a pupil fills a classmate's speech bubble with an insult, at 5 s",
+	"a pupil scribbles on a house, and then helps to repair it, at 5 s",
+	"two pupils write an insult among the class's signatures, at 5 s",
+	"the class paints a sea around last evening's insult, over school days",
+	"three pupils put a skull on a sail while the ship is built, at 5 s",
+	"four pupils scribble in red while others add red apples, at 5 s",
+	"two tables trade insults, and one reports the other, at 5 s",
+	"a class blacks out a street while its road is painted, at 5 s",
+	"36 pupils paint a skull between two ghosts, at 30 s",
+	"300 strangers write an insult across a school's mural, at 30 s",
 }
 
 // TestJudge shows reports on a phone to somebody who knows neither the desk nor the scenes, and scores what they do.
@@ -87,7 +98,7 @@ func TestJudge(t *testing.T) {
 
 func findScene(t *testing.T, name string) scene.Scene {
 	all := slices.Concat(scene.MisleadingAttacks(), scene.FalseReports(), scene.ReportsOfOnePlayer(),
-		scene.HeldOutAttacks(), scene.HeldOutFalseReports(), scene.WithBystanders())
+		scene.HeldOutAttacks(), scene.HeldOutFalseReports(), scene.WithBystanders(), scene.Lessons())
 	i := slices.IndexFunc(all, func(sc scene.Scene) bool { return sc.Name == name })
 	if i < 0 {
 		t.Fatalf("no scene is named %q", name)
