@@ -74,6 +74,7 @@ function namesToAdd(desk: Desk): HTMLElement {
 
 function cardList(desk: Desk, cards: readonly Invite[]): Child[] {
   const items = list([]);
+  items.classList.add("desk-card-list");
   const remark = hint();
   const filter = () => {
     const found = cards.filter((card) => searchForm(inviteName(card)).includes(searchForm(search.value)));
@@ -91,7 +92,7 @@ function cardItem(desk: Desk, card: Invite): HTMLElement {
   const show = desk.button(t("desk.cards.show"), () => showPersonalLink(desk, card, revokeButton(desk, card)));
   const replace = desk.button(`${t("desk.cards.replace")}…`, () => confirmReplace(desk, card));
   if (!card.link) return item(inviteName(card), [t("desk.cards.hidden")], replace);
-  return item(inviteName(card), [state], show, card.name ? replace : revokeButton(desk, card));
+  return item(inviteName(card), [state], row(show, card.name ? replace : revokeButton(desk, card)));
 }
 
 /** Ends a lost card, and prints the guest's new one. */
