@@ -2,8 +2,6 @@ package parse
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
@@ -51,7 +49,7 @@ func readGuests(text string) (Guests, error) {
 	if err != nil {
 		return Guests{}, err
 	}
-	keepLoneNumber(entries)
+	keepMarkers(entries)
 	var guests Guests
 	var duplicates []string
 	seen, lines := names.NewIndex(), map[board.Name]int{}
@@ -82,15 +80,16 @@ func readGuests(text string) (Guests, error) {
 	return guests, nil
 }
 
-// keepLoneNumber makes a number part of its name if no other name has one, as in "1. FC Köln" among other clubs.
-func keepLoneNumber(entries []guestlist.Entry) {
-	isNumbered := func(entry guestlist.Entry) bool { return strings.ContainsAny(entry.Marker, "0123456789") }
-	i := slices.IndexFunc(entries, isNumbered)
-	isGuest := func(entry guestlist.Entry) bool { return entry.LeftOut == "" && !isNumbered(entry) }
-	if i < 0 || slices.ContainsFunc(entries[i+1:], isNumbered) || !slices.ContainsFunc(entries, isGuest) {
-		return
-	}
-	if name, err := names.Choose(entries[i].Marker + string(entries[i].Name)); err == nil {
-		entries[i].Name = name
+// keepMarkers makes each number or bullet part of its name again, as in "1. FC Köln".
+// Nobody checks these names, and programs rely on getting the names that they have written.
+func keepMarkers(entries []guestlist.Entry) {
+	for i, entry := range entries {
+		if entry.Marker == "" || entry.Name == "" {
+			continue
+		}
+		name, err := names.Choose(entry.Marker + string(entry.Name))
+		if err == nil {
+			entries[i].Name = name
+		}
 	}
 }

@@ -40,7 +40,7 @@ func TestNameLists(t *testing.T) {
 		"a guest called Guest":   {"name\nGuest\nBob\n", []string{"Guest", "Bob"}},
 		"a quote in a table":     {"name,table\nThe \"Rock\",3\n", []string{`The "Rock"`}},
 		"a mail's recipients":    {"Ann <a@example.org>, Bob <b@example.org>", []string{"Ann", "Bob"}},
-		"numbered":               {"1. Ann\n2. Bob\n", []string{"Ann", "Bob"}},
+		"numbered":               {"1. Ann\n- Bob\n", []string{"1. Ann", "- Bob"}},
 		"a number in a name":     {"Hertha\n1. FC Köln\n", []string{"Hertha", "1. FC Köln"}},
 		"classes as guests":      {"Class 7a\nClass 7b\n", []string{"Class 7a", "Class 7b"}},
 		"only first names":       {"First name\nBob\n", []string{"Bob"}},
