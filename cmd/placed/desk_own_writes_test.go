@@ -45,8 +45,8 @@ const adminPath = "/admin/v1"
 // routesWithoutChange are the staff's routes that are no GET, but change nothing that another node could miss.
 var routesWithoutChange = map[string]bool{
 	"POST /backup": true, "POST /verify": true, "POST /palette/parse": true, "POST /invites/parse": true,
-	"POST /invites/preview": true, "POST /blocked-words/preview": true,
-	"POST /cluster/drain":   true, "POST /refresh": true, // both concern one node
+	"POST /invites/preview": true, "POST /blocked-words/preview": true, "POST /pictures": true,
+	"POST /cluster/drain": true, "POST /refresh": true, // both concern one node
 	"POST /reset":          true, // the node restarts
 	"POST /upgrade/finish": true, // only the status shows it, which describes one node
 }
