@@ -89,6 +89,24 @@ func slowTrollAndScribblers() []byte {
 	return csv
 }
 
+// TestDeskCrowds fails if the ban of a large raid takes many taps, or hits somebody whose picture was never shown.
+func TestDeskCrowds(t *testing.T) {
+	t.Parallel()
+	csv := []byte("ts,user,x_coordinate,y_coordinate,color\n")
+	startMs := time.Now().Add(-time.Minute).UnixMilli()
+	for i := range 300 + 330 {
+		x, y := 10+i%30, 10+i/30
+		if i >= 300 { // the second raid
+			x, y = x+200, y-10
+		}
+		csv = fmt.Appendf(csv, "%d,Raider %d,%d,%d,3\n", startMs+int64(i), i, x, y)
+	}
+	s := newServer(t, 0)
+	s.importHistory(t, csv, "--width=300", "--height=40", "--cooldown=0s")
+	s.mustStart(t)
+	runScript(t, s, "desk-crowds.test.mjs", t.ArtifactDir())
+}
+
 // TestNextEvent fails if a host on a phone cannot end an event, or if its page needs the node. The host works on an edge.
 func TestNextEvent(t *testing.T) {
 	t.Parallel()

@@ -8,8 +8,8 @@ import { personCards, type PersonCard } from "./person-card.ts";
 import type { Scope } from "./scope.ts";
 import { hint } from "./widgets.ts";
 
-/** Further people wait behind a button. They are those who resemble the rest most, and a ban does not wait for them. */
-const PEOPLE_SHOWN = 300;
+/** A page has this many people. A phone has no memory for the pictures of thousands. */
+const PAGE_PEOPLE = 300;
 /** More people than this get smaller cards. */
 const LARGE_CARDS_MAX = 24;
 /** Up to this many cards also say how much a person has painted, and since when. */
@@ -31,7 +31,9 @@ export class PeopleCheck {
   #request = ""; // the latest one, as JSON
   #loading: Promise<void> = Promise.resolve();
   #people: readonly PersonPicture[] = [];
+  /** The cards of the page in view, and the index of the next page's first person. The first page follows the last. */
   #cards: PersonCard[] = [];
+  #nextStart = 0;
   /** The people whose cards have been on screen. */
   readonly #seen = new Set<string>();
 
@@ -40,14 +42,14 @@ export class PeopleCheck {
     this.#desk = desk;
     this.#reporters = reporters;
     this.#tickAll = desk.button("", () => this.#toggleAll(), "small");
-    this.#more = desk.button("", () => this.#addCards()[0]!.box.focus());
+    this.#more = desk.button("", () => this.#turnPage());
     const heading = h("div", { class: "desk-people-count" }, this.#count, this.#tickAll);
     this.element.append(hint(t("desk.person.advice")), heading, this.#grid, this.#more);
   }
 
   /** Whether a ban has to wait, because the moderator has not scrolled to the last picture yet. */
   get hasUnseen(): boolean {
-    return this.#people.slice(0, PEOPLE_SHOWN).some(({ id }) => !this.#seen.has(id) && !this.leftOut.has(id));
+    return this.#people.some(({ id }) => !this.#seen.has(id) && !this.leftOut.has(id));
   }
 
   /** Returns the users who are not left out. */
@@ -97,27 +99,31 @@ export class PeopleCheck {
 
   #fill(people: readonly PersonPicture[]): void {
     this.#people = people;
-    this.#cards = [];
-    this.#grid.replaceChildren();
     this.#grid.classList.toggle("desk-crowd", people.length > LARGE_CARDS_MAX);
     this.element.hidden = people.length === 0;
-    this.#addCards();
+    this.#more.hidden = people.length <= PAGE_PEOPLE;
+    this.#showPage(0);
   }
 
-  #addCards(): PersonCard[] {
-    const next = this.#people.slice(this.#cards.length, this.#cards.length + PEOPLE_SHOWN);
-    const added = personCards(this.#desk, next, (person) => this.#notes(person));
-    for (const { id, box, element } of added) {
+  #turnPage(): void {
+    this.#showPage(this.#nextStart);
+    this.#cards[0]!.box.focus();
+    this.#noteSeen(); // a short page may cause no scrolling
+  }
+
+  #showPage(start: number): void {
+    const end = start + PAGE_PEOPLE;
+    this.#cards = personCards(this.#desk, this.#people.slice(start, end), (person) => this.#notes(person));
+    for (const { id, box, element } of this.#cards) {
       box.checked = !this.leftOut.has(id);
       box.addEventListener("change", () => this.leftOut[box.checked ? "delete" : "add"](id));
       element.append(h("b", {}, t("desk.person.leftOut")));
-      this.#grid.append(element);
     }
-    this.#cards.push(...added);
-    const n = this.#people.length - this.#cards.length;
-    setText(this.#more, t("desk.person.more", { n }));
-    this.#more.hidden = n === 0;
-    return added;
+    this.#grid.replaceChildren(...this.#cards.map((card) => card.element));
+    const all = this.#people.length;
+    this.#nextStart = end < all ? end : 0;
+    const last = Math.min(all, this.#nextStart + PAGE_PEOPLE);
+    setText(this.#more, t("desk.person.more", { first: this.#nextStart + 1, last, all }));
   }
 
   #notes({ user, tiles, since_ms }: PersonPicture): string[] {
