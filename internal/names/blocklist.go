@@ -72,13 +72,15 @@ func (b *Blocklist) Find(name string) string {
 }
 
 // LongerNames returns, for each word, up to limit of the names that it blocks only because of a wildcard.
-// For a word without wildcards, it returns those that a wildcard at its end would add.
+// For a word without wildcards, it returns those that wildcards at both of its ends would add.
 func (b *Blocklist) LongerNames(names []string, limit int) map[string][]string {
 	longer := map[string][]string{}
 	for _, name := range names {
 		inside, whole := map[string]bool{}, map[string]bool{}
 		for found := range b.occurrences(name) {
-			found.openEnd = found.openEnd || !found.openStart && !IsMasked(found.text)
+			if !found.openStart && !found.openEnd && !IsMasked(found.text) {
+				found.openStart, found.openEnd = true, true
+			}
 			inside[found.text] = inside[found.text] || found.isBlocked()
 			whole[found.text] = whole[found.text] || found.beginsAtBoundary && found.endsAtBoundary
 		}

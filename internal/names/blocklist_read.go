@@ -116,8 +116,9 @@ func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 			line.Text = chosenCells(line.Text, columns)
 		}
 		for _, word := range wordsIn(line.Text) {
+			lower := strings.ToLower(word)
 			switch {
-			case seen[word]:
+			case seen[lower]:
 			case utf8.RuneCountInString(word) > BlockedWordCharsMax:
 				list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, word, WordIsLong})
 			case isEmptyWord(word):
@@ -125,7 +126,7 @@ func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 			default:
 				list.Words = append(list.Words, word)
 			}
-			seen[word] = true
+			seen[lower] = true
 			if len(list.Words) > BlockedWordsMax {
 				return nil, errLong
 			}

@@ -135,7 +135,7 @@ func TestLongerNames(t *testing.T) {
 	list := NewBlocklist([]string{"ant", "*rat*", "ann*", "f***", "idiot"})
 	names := []string{"Ant", "Anton", "Grant", "Pirate", "Big Rat", "Ann", "Fiona", "Antje", "Anthea"}
 	got := list.LongerNames(names, 2)
-	if want := "map[*rat*:[Pirate] ant:[Anton Antje]]"; fmt.Sprint(got) != want {
+	if want := "map[*rat*:[Pirate] ant:[Anton Grant]]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
 }

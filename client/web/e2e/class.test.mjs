@@ -112,13 +112,15 @@ check("the teacher sees what her words block, and tries names before she saves",
   await tab(teacher, "people");
   await waitState(teacher, "Blocked words", "None");
   await section(teacher, "Blocked words");
-  await words.fill("1. idiot\n2. “ant”\n3. f***\n4. newt toad");
+  await words.fill("1. idiot\n2. “ant”\n3. f***\n4. gecko viper");
+  await waitVisible(teacher, /Read the notes on: \W?f\*\*\*\W?$/);
   await waitVisible(teacher, "Longer forms would block Anthony, Anton");
   await tryName("Fiona", "No word blocks “Fiona”.");
   await tryName("Idiots", "No word blocks “Idiots”.");
   await teacher.getByRole("checkbox", { name: "idiot: Longer forms" }).press("Space");
-  await waitVisible(teacher, "“Idiots” is blocked by “idiot*”.");
+  await waitVisible(teacher, "“Idiots” is blocked by “*idiot*”.");
   assert.equal(await teacher.locator(":focus").getAttribute("aria-label"), "idiot: Longer forms");
+  await tryName("bigidiot", "“bigidiot” is blocked by “*idiot*”.");
   assert.doesNotMatch(await teacher.innerText("#desk"), /Also blocks|blocks? nothing|Which columns/);
   await teacher.getByRole("checkbox", { name: "ant: Longer forms" }).check();
   await waitVisible(teacher, "Also blocks Anthony, Anton");
@@ -128,7 +130,7 @@ check("the teacher sees what her words block, and tries names before she saves",
   await press(teacher, "Block longer forms of 2 words");
   await press(teacher, "Save");
   await waitState(teacher, "Blocked words", "5 words");
-  assert.equal((await adminApi("blocked-words", "GET")).text, "idiot*\nant*\nf***\nnewt*\ntoad*");
+  assert.equal((await adminApi("blocked-words", "GET")).text, "*idiot*\n*ant*\nf***\n*gecko*\n*viper*");
   await waitVisible(teacher, "No existing name");
 
   await words.evaluate((field) => (field.value = "Word\tRating\nweasel\t1\nskunk\t3")); // no preview starts
@@ -150,6 +152,8 @@ check("the teacher blocks 10,000 words, and renames the pupil who has one", asyn
   await teacher.getByLabel("Words that names may not have").evaluate((field, text) => (field.value = text), words);
   await press(teacher, "Save");
   await waitVisible(teacher, "stay until you change them");
+  await waitVisible(teacher, "10,000 words", ".desk-list-form");
+  assert.ok(await teacher.isHidden(".desk-word-warnings"));
   await checkDesk(teacher, "blocked-words");
   await press(teacher, "Rename…", entry(teacher, "Bob Rat"));
   await teacher.getByLabel("New name").fill("Robert");
@@ -234,8 +238,9 @@ check("each row of People shows its state", async () => {
   await section(teacher, "Who may join");
   await pollFor(teacher, teacher.getByText("Shows no names"));
   const states = { "Who may join": "Anybody", Bans: "1", "Players' groups": "None", Moderators: "Tess" };
+  states["Blocked words"] = "3 words";
   for (const [title, state] of Object.entries(states)) await waitState(teacher, title, state);
   const rows = await teacher.locator('#desk details[name="desk"] > summary span').allInnerTexts();
-  assert.equal(rows.length, 7);
+  assert.deepEqual([rows.length, rows.indexOf("")], [7, -1]);
   await checkDesk(teacher, "people-rows");
 });

@@ -3,6 +3,7 @@ package roster
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
@@ -64,7 +65,8 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 		BlockedBy: list.Find(pasted.Shorten(body.Name)),
 	}
 	for i, word := range read.Words {
-		preview.Words[i] = PreviewedWord{Word: word, Masked: names.IsMasked(word), Longer: longer[word]}
+		hasMaskInside := strings.Contains(strings.Trim(word, "*"), "*") // as in "sh*t"
+		preview.Words[i] = PreviewedWord{Word: word, Masked: names.IsMasked(word) || hasMaskInside, Longer: longer[word]}
 	}
 	return httpjson.Write(w, http.StatusOK, preview)
 }

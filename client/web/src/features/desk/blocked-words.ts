@@ -60,7 +60,7 @@ function wordsForm(desk: Desk, saved: BlockedWords): HTMLElement {
       throw new Refused(t("desk.blockedWords.merged"), "stale");
     }
   };
-  const saveBar = h("div", { class: "desk-row desk-sticky" }, desk.submit(t("desk.save"), save));
+  const saveBar = h("div", { class: "desk-row desk-sticky" }, editor.warnings, desk.submit(t("desk.save"), save));
   const form = draft.form(...editor.elements(), saveBar);
   form.classList.add("desk-list-form");
   return form;

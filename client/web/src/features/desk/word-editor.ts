@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import { columnPicker, pasteField } from "./pasting.ts";
 import { codeOf, messageOf } from "./server.ts";
 import { field, hint, stack, warning, type Child } from "./widgets.ts";
-import { needsReview, wordsView } from "./word-preview.ts";
+import { needsReview, warningsText, wordsView } from "./word-preview.ts";
 
 /** The server takes 20,000 words. A list may have a blank line after each. */
 const PASTE_LIMITS = { lines: 40_000, characters: 2 ** 21 };
@@ -14,6 +14,8 @@ const PASTE_LIMITS = { lines: 40_000, characters: 2 ** 21 };
 const TYPING_MS = 250;
 
 export class WordEditor {
+  /** Names the words that need a look. It belongs beside Save. */
+  readonly warnings = h("p", { class: "desk-banned desk-word-warnings", role: "status" });
   readonly #desk: Desk;
   readonly #words: HTMLTextAreaElement;
   readonly #name = h("input", { autocomplete: "off", spellcheck: "false", maxlength: 48 });
@@ -106,6 +108,7 @@ export class WordEditor {
     } catch (err) {
       if (request !== this.#requests) return;
       this.#shown = "";
+      this.warnings.textContent = "";
       this.#view.replaceChildren(warning(messageOf(err)));
     }
   }
@@ -128,6 +131,7 @@ export class WordEditor {
       const picker = table ? [hint(t("desk.blockedWords.columns")), columnPicker(table, ["word"], choose)] : [];
       this.#picker.replaceChildren(...picker);
     }
+    this.warnings.textContent = warningsText(preview);
     const focused = this.#view.querySelector(":focus");
     this.#view.replaceChildren(...wordsView(this.#desk, preview, this.#replacer(preview)));
     if (focused === null) return;

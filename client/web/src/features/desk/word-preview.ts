@@ -7,6 +7,9 @@ import { check, hint, list, warning, type Child } from "./widgets.ts";
 
 /** At most this many words are shown, and as many lines that are left out. A sentence counts the other words. */
 const SHOWN_MAX = 40;
+const SHORT_LETTERS_MAX = 4;
+/** The note beside Save names at most this many words. */
+const NAMED_MAX = 3;
 
 /** Puts other words in the place of some. */
 export type Replace = (changes: ReadonlyMap<string, string>) => void;
@@ -16,11 +19,13 @@ const blocksLonger = ({ word, masked }: PreviewedWord) => !masked && word.endsWi
 const hasWildcard = ({ word, masked }: PreviewedWord) => !masked && /^\*|\*$/.test(word);
 const blocksOthers = (word: PreviewedWord) => hasWildcard(word) && word.longer !== undefined;
 const isSurprising = (word: PreviewedWord) => word.masked === true || blocksOthers(word);
+const withWildcards = (word: string) => `*${withoutWildcards(word)}*`;
 const withoutWildcards = (word: string) => word.replace(/^\*+|\*+$/g, "");
+const labelOf = ({ word, masked }: PreviewedWord) => (masked ? word : withoutWildcards(word));
 
-/** Whether a word can block its longer forms without a look from the host. A short word begins too many others. */
+/** Whether a word can block its longer forms without a look from the host. A short word is inside too many others. */
 function mayBlockLonger(entry: PreviewedWord): boolean {
-  return !entry.masked && !blocksLonger(entry) && entry.longer === undefined && [...entry.word].length > 3;
+  return !entry.masked && !blocksLonger(entry) && entry.longer === undefined && [...entry.word].length > SHORT_LETTERS_MAX;
 }
 
 /** Whether the list may mean something else than its writer thinks. */
@@ -29,13 +34,21 @@ export function needsReview({ words, left_out, table }: WordsPreview): boolean {
   return isOnePhrase || left_out.length > 0 || table?.columns.includes("") === true;
 }
 
+/** Names the entries that have a warning in the list, which may be out of view. It returns "" if there are none. */
+export function warningsText({ words, left_out }: WordsPreview): string {
+  const entries = [...left_out.map(({ text }) => text.slice(0, 20)), ...words.filter(isSurprising).map(labelOf)];
+  if (entries.length === 0) return "";
+  const named = entries.slice(0, NAMED_MAX).join(", ") + (entries.length > NAMED_MAX ? " …" : "");
+  return t("desk.blockedWords.warnings", { words: named });
+}
+
 /** The lines that are left out, and the words. */
 export function wordsView(desk: Desk, { words, left_out }: WordsPreview, replace: Replace): Child[] {
   const shown = shownWords(words);
   const hidden = words.length - shown.length;
   const harmless = words.filter(mayBlockLonger);
   const known = new Set(words.map(({ word }) => withoutWildcards(word)));
-  const tickAll = () => replace(new Map(harmless.map(({ word }) => [word, `${word}*`])));
+  const tickAll = () => replace(new Map(harmless.map(({ word }) => [word, withWildcards(word)])));
   const tickAllButton = desk.button(t("desk.blockedWords.tickAll", { n: harmless.length }), tickAll);
   return [
     left_out.length > 0 ? warning(t("desk.blockedWords.leftOut", { n: left_out.length })) : "",
@@ -60,8 +73,8 @@ function shownWords(words: readonly PreviewedWord[]): PreviewedWord[] {
 /** known has all words of the list, without their wildcards. */
 function wordItem(desk: Desk, entry: PreviewedWord, known: ReadonlySet<string>, replace: Replace): HTMLElement {
   const { word, masked, longer } = entry;
-  const label = masked ? word : withoutWildcards(word);
-  const change = () => replace(new Map([[word, box.checked ? `${word}*` : label]]));
+  const label = labelOf(entry);
+  const change = () => replace(new Map([[word, box.checked ? withWildcards(word) : label]]));
   const name = `${label}: ${t("desk.blockedWords.longer")}`;
   const box = h("input", { type: "checkbox", checked: blocksLonger(entry), "aria-label": name, change });
   const examplesKey = hasWildcard(entry) ? "desk.blockedWords.blocks" : "desk.blockedWords.wouldBlock";
@@ -71,7 +84,7 @@ function wordItem(desk: Desk, entry: PreviewedWord, known: ReadonlySet<string>, 
   const addPlain = () => replace(new Map([[word, `${word}\n${word.replace(label, () => plain)}`]]));
   const notes = [
     masked ? hint(t("desk.blockedWords.masked")) : "",
-    !masked && word.startsWith("*") ? hint(t("desk.blockedWords.inside")) : "",
+    blocksLonger(entry) && !word.startsWith("*") ? hint(t("desk.blockedWords.atStart")) : "",
     longer ? h("p", { class: blocksOthers(entry) ? "desk-banned" : "desk-hint" }, examples) : "",
     isPhrase(label) ? hint(t("desk.blockedWords.phrase")) : "",
     isPhrase(label) ? desk.button(t("desk.blockedWords.split"), () => split(word, replace), "small") : "",
