@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { checkDialog, signedInAs, submit, waitDialogText } from "./account.mjs";
-import { checkDesk, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import { checkDesk, confirmStep, entry, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import {
   adminApi, assertAccessible, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, until,
 } from "./harness.mjs";
 import { printedBy } from "./printing.mjs";
+import { waitText } from "./screens.mjs";
 
 const SHORT_PHONE = { ...PHONE, viewport: { width: 390, height: 664 } };
 /** Pupils come through an edge, which has not made their cards. */
@@ -101,6 +102,52 @@ check("the teacher prints used cards again, and replaces a lost one", async () =
   assert.deepEqual([name, others], ["Cleo", []]);
   [codes.lost, codes.Cleo] = [codes.Cleo, code];
   await pupil.waitForSelector('#account[data-user=""]');
+  ignoreFaults(/status of 401|WebSocket/);
+});
+
+check("a pupil who is signed out learns why, keeps their row, and gets a new card", async () => {
+  const typeCode = async (code) => {
+    await waitText(pupil, "#step", "Type your card’s code");
+    await shot(pupil, "card-step");
+    await pupil.tap("#step");
+    await pupil.locator("#invite").pressSequentially(code.replaceAll("-", ""));
+    assert.equal(await pupil.inputValue("#invite"), code);
+    await pupil.tap("#sign-in-submit");
+    await signedInAs(pupil, "Fay");
+  };
+  await nextPupil();
+  await typeCode(codes.Fay);
+  await press(teacher, "Done");
+  await section(teacher, "Players");
+  await press(teacher, "Manage…", entry(teacher, "Fay"));
+  const actions = await teacher.locator(".desk-step .desk-scroll").getByRole("button").allInnerTexts();
+  assert.deepEqual(actions, ["Rename…", "Show card", "Replace card…", "Sign out…", "Ban…", "Erase…"]);
+  await press(teacher, "Sign out…", teacher.locator(".desk-step"));
+  assert.doesNotMatch(await teacher.innerText(".desk-step"), /cannot undo/);
+  await confirmStep(teacher);
+  await waitText(pupil, "#toasts", "You were signed out");
+
+  await adminApi("people/erase", "POST", { user: "Gus" });
+  await adminApi("invites/revoke", "POST", { invites: ["Anna Beth Lane"] }); // she never had a card
+  await section(teacher, "Who may join");
+  await waitVisible(teacher, "Needs a new card");
+  const rows = await teacher.locator(".desk-card-list li strong").allInnerTexts();
+  assert.deepEqual(rows, NAMES.filter((name) => name !== "Gus"));
+  await entry(teacher, "Fay").scrollIntoViewIfNeeded();
+  await checkDesk(teacher, "card-ended");
+  const [[name, code], ...others] = await printedBy(teacher, "Print a new card");
+  assert.deepEqual([name, others], ["Fay", []]);
+  await press(teacher, "Done");
+  await waitVisible(teacher, "Cards: 8");
+  assert.equal(await teacher.getByText("Needs a new card").count(), 0);
+
+  await nextPupil();
+  await typeCode(code);
+  await pupil.tap("#account");
+  await waitDialogText(pupil, "Your card signs you in again");
+  await pupil.tap("#sign-out");
+  await pupil.waitForSelector('#account[data-user=""]');
+  assert.doesNotMatch(await pupil.textContent("#toasts"), /You were signed out/);
   ignoreFaults(/status of 401|WebSocket/);
 });
 

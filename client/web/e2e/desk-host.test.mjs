@@ -346,12 +346,12 @@ check("the host searches the players, replaces a link, revokes it, renames and e
   assert.deepEqual(await host.locator("#desk details[open] li button").allInnerTexts(), ["Rename…"], "only Hedy, who cannot lock herself out");
 
   await search(THAI.slice(-6));
-  await manage(THAI, "New link…");
-  await waitVisible(host, `The old link of ${THAI}`);
-  await press(host, "New link");
+  await manage(THAI, "Replace card…");
+  await waitVisible(host, `With the new card, ${THAI}`);
+  await press(host, "Replace and print");
   assert.notEqual(new URL(await visibleLink(host)).hash, new URL(thai.link).hash);
   await press(host, "Done");
-  await manage(THAI, "Revoke…");
+  await manage(THAI, "Sign out…");
   await confirmStep(host);
   await waitVisible(host, "Access has ended");
   await manage(THAI, "Rename…");
@@ -381,7 +381,11 @@ check("a name without an owner is changed at its tile, and erased in the list of
   await section(page, "Players");
   await page.getByLabel("Find a player").fill("WWW");
   await page.waitForFunction(() => document.querySelectorAll("#desk details[open] li").length === 1);
-  assert.deepEqual(await entry(page, "WWW").getByRole("button").allInnerTexts(), ["Rename…"]);
+  assert.deepEqual(await entry(page, "WWW").getByRole("button").allInnerTexts(), ["Manage…"]);
+  await press(page, "Manage…", entry(page, "WWW"));
+  const actions = page.locator(".desk-step .desk-scroll").getByRole("button");
+  assert.deepEqual(await actions.allInnerTexts(), ["Rename…", "Ban…"]);
+  await press(page, "Back");
   await checkDesk(page, "players");
   await lookAt(page, 700, 700, 24);
   await page.locator("#board").press("i");

@@ -42,7 +42,7 @@ check("a closed board asks nobody to sign in", async () => {
   await page.mouse.click(640, 300);
   await waitText(page, "#toasts", "not open");
   await settings({ frozen: false });
-  await waitText(page, "#step", "Sign in");
+  await waitText(page, "#step", "Type your card’s code");
   await assertOneLine(page, "signed-out", "#step");
   assert.ok(await page.isHidden("#account-dialog"));
   await page.context().close();

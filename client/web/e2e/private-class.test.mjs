@@ -39,7 +39,8 @@ check("an early visitor is shut out, and the host signs an early player out", as
   await press(teacher, "Sign out…", entry(teacher, "Early"));
   await confirmStep(teacher);
   await waitGate(player);
-  await waitVisible(teacher, "Nobody with a name.");
+  await entry(teacher, "Early").waitFor({ state: "detached" });
+  await teacher.getByText("without an invitation").waitFor({ state: "hidden" });
   await tab(teacher, "overview");
   await checkDesk(teacher, "private-overview");
 

@@ -38,11 +38,14 @@ export class Account {
   lazy = askedToPoll();
   /** Call this when the session knows the user's turn. */
   joined = () => {};
+  /** Whether newcomers can only join with a card. */
+  byCard = false;
   readonly #button = element("account", HTMLButtonElement);
   readonly #page: AccountHost;
   #user = "";
   #name = ""; // the whole name, once it is known
   #keepsNames = false;
+  #changing = false; // the dialog has changed who is signed in, and the session does not know it yet
   #holdTimer = 0;
   #anonymousAllowed: boolean | null = null; // null: not known yet
   #mayJoin = false; // may ask for an anonymous identity
@@ -66,6 +69,7 @@ export class Account {
   setConfig(c: Config): void {
     this.#mayJoin = this.#anonymousAllowed = c.auth === "open" && !c.room;
     this.#keepsNames = c.auth === "open" && c.keepsNames;
+    this.byCard = c.byCard;
   }
 
   /** Whether the player is anonymous, and would keep their tiles under a name. */
@@ -108,6 +112,8 @@ export class Account {
   /** Shows who is signed in; "" for nobody. */
   show(user: string): void {
     if (user !== "") this.#mayJoin = this.#anonymousAllowed === true;
+    const wasSignedOut = user === "" && isNamed(this.#user) && !this.#changing;
+    if (wasSignedOut && this.byCard) this.#page.toast(t("account.signedOut"));
     if (user !== this.#user) void this.#setUser(user);
     this.#button.dataset["user"] = user;
     this.#button.classList.toggle("guest", this.guest); // a guest can place without the button, so it does not stand out
@@ -125,6 +131,7 @@ export class Account {
 
   async #setUser(user: string): Promise<void> {
     this.#user = this.#name = user;
+    this.#changing = false;
     const name = await fetchWholeName(user);
     if (user !== this.#user) return;
     this.#name = name;
@@ -153,12 +160,14 @@ export class Account {
 
   #setHeld(held: boolean, change?: Change): void {
     clearTimeout(this.#holdTimer);
+    this.#changing = change === "erased";
     if (!held) return this.#page.changed(change);
     this.#page.hold();
     this.#holdTimer = window.setTimeout(() => this.#page.changed(), HOLD_MS_MAX);
   }
 
   #changed(change?: Change): void {
+    this.#changing = true;
     tellTabs({ named: change === "named" });
     this.#page.changed(change);
   }

@@ -95,7 +95,7 @@ class Page {
       connected: () => this.#onConnected(),
       configured: (config) => this.#onConfig(config),
     });
-    this.#nextStep = new NextStep(parts, prefs, () => this.#player.account.open());
+    this.#nextStep = new NextStep(parts, prefs, this.#player.account);
     this.#firstView = new FirstView(parts);
     this.#eventInfo = new EventInfo(parts);
     this.#results = new Results(parts);

@@ -3,6 +3,7 @@
 
 import type { Point } from "../protocol/grid.ts";
 import { isProtected, middleOf, shownArea, type Settings } from "../protocol/settings.ts";
+import type { Account } from "./account.ts";
 import { element, isStaff, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { savePrefs, type Prefs } from "./base/prefs.ts";
@@ -19,17 +20,17 @@ interface Step {
 export class NextStep {
   readonly #page: PageParts;
   readonly #prefs: Prefs;
-  readonly #signIn: () => void;
+  readonly #account: Account;
   readonly #button = element("step", HTMLButtonElement);
   readonly #hints = element("hints", HTMLElement);
   #state: TimerWords["state"] = "unknown";
   #hadColour = false; // in this visit
   #dragExplained = false;
 
-  constructor(page: PageParts, prefs: Prefs, signIn: () => void) {
+  constructor(page: PageParts, prefs: Prefs, account: Account) {
     this.#page = page;
     this.#prefs = prefs;
-    this.#signIn = signIn;
+    this.#account = account;
     page.placing.suggestColour = () => this.#suggestColour();
     this.#button.addEventListener("click", () => this.#step()?.perform?.());
     element("hints-close", HTMLButtonElement).addEventListener("click", () => {
@@ -90,7 +91,9 @@ export class NextStep {
 
   #step(): Step | null {
     const { session: { settings }, palette, placing } = this.#page;
-    if (this.#state === "signedOut") return { text: t("account.signIn"), perform: this.#signIn };
+    if (this.#state === "signedOut") {
+      return { text: t(this.#account.byCard ? "step.card" : "account.signIn"), perform: () => this.#account.open() };
+    }
     if (this.#state !== "ready" || settings === null) return null;
     if (palette.colour === null) return { text: t("step.colour"), perform: () => this.#offerColour(settings) };
     if (placing.marking) return { text: "" };

@@ -30,7 +30,19 @@ export const isWrittenAsCardCode = (typed: string) => /^\w{4}-\w{4}-\w{4}$/.test
 /** The field for a card's code. It also takes a pasted link. */
 export function cardField(id: string, label: string, value = ""): ReturnType<typeof field> {
   const attributes = { class: "card-code", placeholder: "••••-••••-••••", autocapitalize: "characters" };
-  return field(id, label, { ...attributes, autocorrect: "off", enterkeyhint: "go", value });
+  const card = field(id, label, { ...attributes, autocorrect: "off", enterkeyhint: "go", value });
+  // A change of the text would confuse a keyboard that is composing a word.
+  card.input.addEventListener("input", (e) => (e as InputEvent).isComposing || addDashes(card.input));
+  card.input.addEventListener("compositionend", () => addDashes(card.input));
+  return card;
+}
+
+/** Writes a code as cards do, while the guest types at its end. It leaves links and corrections alone. */
+function addDashes(input: HTMLInputElement): void {
+  const letters = lettersOf(input.value);
+  const endsInLetter = input.selectionStart === input.value.length && /[a-z\d]$/i.test(input.value);
+  const isCode = /^[a-z\d]+$/i.test(letters) && letters.length <= CARD_CODE_LENGTH;
+  if (endsInLetter && isCode) input.value = letters.replace(/.{4}(?=.)/g, "$&-");
 }
 
 /** Calls signIn with what a guest has typed or pasted. If that is a code, a refusal gets words about cards. */

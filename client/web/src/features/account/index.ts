@@ -2,6 +2,7 @@
 
 import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
 import { keepsCookies } from "../../page/base/cookies.ts";
+import { isStaff } from "../../page/base/dom.ts";
 import type { AccountPage, Change } from "../../page/features.ts";
 import type { SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
@@ -89,13 +90,15 @@ class Steps {
   }
 
   #signedIn(): void {
-    const { auth, user, link, room = false, keep_names } = this.#state;
+    const { auth, user, link, room = false, keep_names, invites_only } = this.#state;
+    const mayHaveCard = (auth === "invite" || invites_only === true) && !isStaff();
+    const linkText = t(mayHaveCard ? "account.cardOrLink" : "account.link");
     const name = nameField("", t("account.otherName"));
     const unclaimed = auth === "open" && link === "";
     if (unclaimed && keep_names) return this.#chooseName(user);
     show({
       title: t("account.youAre", { user: nameOf(this.#state) }),
-      text: link !== "" ? t(auth === "accounts" ? "account.linkOfAccount" : "account.link") : "",
+      text: link !== "" ? (auth === "accounts" ? t("account.linkOfAccount") : linkText) : "",
       parts: [link !== "" && linkPanel(link), unclaimed && name.row, unclaimed && roomField(room), this.#ownAccount()],
       actions: [isExternal(this.#state) ? this.#elsewhere() : this.#signOut()],
       submitLabel: t("account.useName"),
@@ -205,8 +208,7 @@ class Steps {
       await this.#welcome("invite", { invite });
     } catch (err) {
       if (!refusedAs(err, "invite_name")) throw err;
-      const title = err instanceof HostNeedsName ? t("account.youAreHost") : t("account.signIn");
-      this.#firstName(title, "", false, (name) => this.#welcome("invite", { invite, name }));
+      this.#firstName(err instanceof HostNeedsName, "", false, (name) => this.#welcome("invite", { invite, name }));
     }
   }
 
@@ -237,7 +239,7 @@ class Steps {
   }
 
   nameAccount(proposal: string): void {
-    this.#firstName(t("account.signIn"), proposal, this.#state.room === true && roomCode() === "", async (name) => {
+    this.#firstName(false, proposal, this.#state.room === true && roomCode() === "", async (name) => {
       try {
         await this.#welcome("accounts/name", { name });
       } catch (err) {
@@ -249,10 +251,12 @@ class Steps {
   }
 
   /** Asks for the name of a new link or account. */
-  #firstName(title: string, proposal: string, needsRoom: boolean, claim: (name: string) => Promise<void>): void {
+  #firstName(isHost: boolean, proposal: string, needsRoom: boolean, claim: (name: string) => Promise<void>): void {
     const name = nameField(proposal);
     const submit = async () => (name.value() === "" ? showError(t("account.missing")) : claim(name.value()));
-    show({ title, text: t("account.first"), parts: [name.row, roomField(needsRoom)], submit });
+    const title = t(isHost ? "account.youAreHost" : "account.signIn");
+    const text = t(isHost ? "account.firstHost" : "account.first"); // a host can change their own name on the desk
+    show({ title, text, parts: [name.row, roomField(needsRoom)], submit });
   }
 
   #elsewhere(): HTMLElement | false {

@@ -18,20 +18,21 @@ export function accessSentence(access: Access | undefined): Child {
   return h("p", {}, sentence);
 }
 
-/** Lists the players who stay although they are not on the guest list, each with a button that signs them out. */
+/** Lists the players who stay although they are not on the guest list, if any. A button signs each one out. */
 export function uninvitedPlayers(desk: Desk): Child[] {
   const players = desk.server.summary.access?.players;
   if (players !== "invited_and_named" && players !== "invited_and_visitors") return [];
-  const read = ({ people, next = "" }: PeoplePage): Page => ({
-    rows: people.map(inviteName).map((name) => item(name, [], signOutButton(desk, name))),
-    next,
-    none: t(next ? "desk.noPlayersYet" : "desk.uninvited.none"),
-  });
-  return [
-    h("strong", {}, t("desk.uninvited")),
-    pages(desk, (page) => `people?${new URLSearchParams({ invited: "false", page })}`, read),
-    losesNames(desk) ? hint(t("desk.uninvited.incomplete")) : "",
-  ];
+  const read = ({ people, next = "" }: PeoplePage, cursor: string): Page => {
+    listing.hidden = people.length === 0 && next === "" && cursor === "";
+    return {
+      rows: people.map(inviteName).map((name) => item(name, [], signOutButton(desk, name))),
+      next,
+      none: t(next ? "desk.noPlayersYet" : "desk.noMoreMatches"),
+      above: cursor === "" ? [h("strong", {}, t("desk.uninvited"))] : [],
+    };
+  };
+  const listing = pages(desk, (page) => `people?${new URLSearchParams({ invited: "false", page })}`, read);
+  return [listing, losesNames(desk) ? hint(t("desk.uninvited.incomplete")) : ""];
 }
 
 /** Whether players only use their names without owning them, so that the board has no list of those names. */

@@ -1,6 +1,7 @@
 // The guests' cards: making, listing, printing and replacing them. A card is an invite on paper.
 
 import { h, numberText, spoken, t } from "../../app.js";
+import { isAnonymous, isErased } from "../../page/base/names.ts";
 import { searchForm } from "../../page/base/typed.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import { addressText } from "../stream/invitation.ts";
@@ -24,10 +25,17 @@ export function cardsView(desk: Desk): Child[] {
   return [desk.load<Invite[]>("invites?claims=false", (invites) => overview(desk, cardsAmong(invites)))];
 }
 
-/** Returns the guests' valid invites, sorted by name. Those without a name come last. */
+const isValid = ({ state }: Invite) => state === "open" || state === "used";
+
+/**
+ * Returns each guest's newest invite, valid or not, sorted by name. Valid invites without a name come last.
+ * The server lists the oldest first.
+ */
 function cardsAmong(invites: readonly Invite[]): Invite[] {
   const { compare } = new Intl.Collator(spoken(), { numeric: true });
-  const cards = invites.filter(({ state, role }) => (state === "open" || state === "used") && !role);
+  const newest = new Map(invites.map((invite) => [invite.name ? inviteName(invite) : invite.id, invite]));
+  const isListed = (card: Invite) => (card.name ? !isErased(card.name) && !isAnonymous(card.name) : isValid(card));
+  const cards = [...newest.values()].filter((card) => !card.role && isListed(card));
   return cards.sort((a, b) => Number(!a.name) - Number(!b.name) || compare(inviteName(a), inviteName(b)));
 }
 
@@ -35,7 +43,7 @@ function overview(desk: Desk, cards: readonly Invite[]): Child[] {
   const blankButton = desk.button(`${t("desk.cards.blank")}…`, () => askForBlankCards(desk), "small");
   if (cards.length === 0) return [guestListForm(desk), blankButton];
   const used = cards.filter(({ state }) => state === "used").length;
-  const count = t("desk.cards.count", { all: numberText(cards.length), used: numberText(used) });
+  const count = t("desk.cards.count", { all: numberText(cards.filter(isValid).length), used: numberText(used) });
   return [
     h("strong", { class: "desk-card-count" }, count),
     printButtons(desk, cards),
@@ -88,6 +96,10 @@ function cardList(desk: Desk, cards: readonly Invite[]): Child[] {
 }
 
 function cardItem(desk: Desk, card: Invite): HTMLElement {
+  if (!isValid(card)) {
+    const ending = t(card.state === "expired" ? "desk.cards.expired" : "desk.cards.revoked");
+    return item(inviteName(card), [ending], renewButton(desk, card));
+  }
   const state = t(card.state === "used" ? "desk.cards.used" : "desk.cards.unused");
   const show = desk.button(t("desk.cards.show"), () => showPersonalLink(desk, card, revokeButton(desk, card)));
   const replace = desk.button(`${t("desk.cards.replace")}…`, () => confirmReplace(desk, card));
@@ -95,14 +107,32 @@ function cardItem(desk: Desk, card: Invite): HTMLElement {
   return item(inviteName(card), [state], row(show, card.name ? replace : revokeButton(desk, card)));
 }
 
-/** Ends a lost card, and prints the guest's new one. */
+/** The buttons for a guest's card, for places that do not list cards. */
+export function cardButtons(desk: Desk, card: Invite): Child[] {
+  if (!isValid(card)) return [renewButton(desk, card)];
+  return [
+    card.link ? desk.button(t("desk.cards.showCard"), () => showPersonalLink(desk, card)) : "",
+    desk.button(`${t("desk.cards.replaceCard")}…`, () => confirmReplace(desk, card)),
+    revokeButton(desk, card),
+  ];
+}
+
+/** It does not ask first, because the old card has already ended. */
+function renewButton(desk: Desk, ended: Invite): HTMLElement {
+  const renew = () => printNewCard(desk, inviteName(ended)).finally(() => desk.changed());
+  return desk.button(t("desk.cards.renew"), renew);
+}
+
+/** Ends a guest's card, and prints their new one. */
+async function printNewCard(desk: Desk, user: string): Promise<void> {
+  const card = await desk.server.send<Invite>("POST", "people/link", { user });
+  showPersonalLink(desk, card); // first, so that another try after a failed print does not replace the card again
+  await printCards(desk, [card]);
+}
+
 function confirmReplace(desk: Desk, lost: Invite): void {
   const user = inviteName(lost);
-  const run = async () => {
-    const card = await desk.server.send<Invite>("POST", "people/link", { user });
-    showPersonalLink(desk, card); // first, so that another try after a failed print does not replace the card again
-    await printCards(desk, [card]);
-  };
+  const run = () => printNewCard(desk, user);
   desk.openStep({
     title: question(t("desk.cards.replaceTitle", { user })),
     body: [h("p", {}, t("desk.cards.replaceEffect", { user }))],

@@ -42,7 +42,7 @@ export function joiningView(desk: Desk): Child[] {
   if (room === undefined) return [hint(t("desk.loading"))];
   const current = currentChoice(desk, room);
   const choice = joiningChoice(desk, current);
-  if (current === "list") return [...choice, ...cardsView(desk), ...uninvitedPlayers(desk)];
+  if (current === "list") return [...choice, ...uninvitedPlayers(desk), ...cardsView(desk)];
   const hasCode = current === "code" && !isDecidedElsewhere(desk);
   return [...choice, ...(hasCode ? roomCode(desk, room) : []), ...guestLinkView(desk, room.link)];
 }

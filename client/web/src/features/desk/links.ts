@@ -104,11 +104,17 @@ export function networkChoice(desk: Desk, onChange = () => {}): Child[] {
 const wholeName = (invite: Invite) => userWords(invite.display_name ?? invite.name ?? "");
 export const inviteName = (invite: Invite) => wholeName(invite) || t("desk.unused", { id: invite.id.slice(0, 4) });
 
-export const linkButton = (desk: Desk, invite: Invite) => (invite.link ? desk.button(t("desk.link"), () => showPersonalLink(desk, invite)) : "");
+export function linkButton(desk: Desk, invite: Invite): Child {
+  return invite.link ? desk.button(t("desk.showLink"), () => showPersonalLink(desk, invite)) : "";
+}
 
+/** Ends a card or a link. Only somebody with a name can get a new one. */
 export function revokeButton(desk: Desk, invite: Invite): HTMLElement {
   const user = inviteName(invite);
-  return desk.confirmButton(t("desk.revoke"), t("desk.revokeTitle", { user }), t("desk.revokeEffect", { user }), "invites/revoke", { invites: [invite.id] });
+  const [label, title, effect] = invite.name
+    ? [t("desk.signOut"), t("desk.signOutTitle", { user }), t("desk.signOutLinkEffect", { user })]
+    : [t("desk.revoke"), t("desk.revokeTitle", { user }), t("desk.revokeEffect", { user })];
+  return desk.confirmButton(label, title, effect, "invites/revoke", { invites: [invite.id] });
 }
 
 /** Shows somebody's link. If it has a card, it also shows the code, and offers to print. extra goes below. */

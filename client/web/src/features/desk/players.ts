@@ -3,6 +3,8 @@
 import { h, t, userWords } from "../../app.js";
 import { isErased } from "../../page/base/names.ts";
 import type { Invite, PeoplePage } from "../../protocol/api.gen.ts";
+import { confirmBan } from "./bans.ts";
+import { cardButtons } from "./cards.ts";
 import type { Desk } from "./desk.ts";
 import { inviteName, linkButton, revokeButton, showPersonalLink } from "./links.ts";
 import { pages, Search, type Page } from "./lists.ts";
@@ -28,15 +30,20 @@ function playerItem(desk: Desk, person: Invite): HTMLElement {
   const whole = inviteName(person);
   const me = isMe(desk, name);
   const mayRename = me || !role || (role === "moderator" && desk.isHost); // the server refuses others of the same rank
+  const mayEnd = desk.isHost && role !== "host";
   const lines = [role ? t(`desk.role.${role}`) : "", state === "revoked" || state === "expired" ? t("desk.linkEnded") : ""];
   return item(whole, lines, desk.menu(whole, [
     mayRename ? desk.button(`${t("desk.rename")}…`, () => confirmRename(desk, whole)) : "",
-    ...(desk.isHost && role !== "host" ? [...linkButtons(desk, person), desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, whole))] : []),
+    ...(mayEnd ? linkButtons(desk, person) : []),
+    role || me ? "" : desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [name])),
+    mayEnd ? desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, whole)) : "",
   ]));
 }
 
 function linkButtons(desk: Desk, person: Invite): Child[] {
   if (desk.settings.sign_in === "jwt" || desk.settings.sign_in === "proxy") return [];
+  const hasCard = person.sign_in === undefined && !person.role;
+  if (hasCard) return cardButtons(desk, person);
   const user = inviteName(person);
   const label = t("desk.replaceLink");
   const run = async () => showPersonalLink(desk, await desk.server.send<Invite>("POST", "people/link", { user }));

@@ -79,6 +79,7 @@ export class Sidebar {
       return translate(this.#words);
     }
     const byCard = auth === "invite" || invites_only;
+    document.documentElement.toggleAttribute("data-by-card", byCard === true);
     const roomLine = room ? line(code ? "stream.code" : "stream.askCode", code) : "";
     this.#words.replaceChildren(line("stream.join", addressText(address)), byCard ? line("stream.byInvite") : roomLine);
     this.#words.style.setProperty("--letters", String(addressText(address).length));

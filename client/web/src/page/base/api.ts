@@ -75,6 +75,7 @@ export async function fetchPicture(path: string): Promise<ImageBitmap> {
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
   readonly room: boolean; // newcomers need a room code, a captcha or an invite, which the dialog asks for
+  readonly byCard: boolean; // newcomers can only join with a card or an invite's link
   readonly keepsNames: boolean; // a name has one owner, who keeps the tiles that they placed anonymously
   readonly online: number;
 }
@@ -85,6 +86,7 @@ export async function fetchConfig(): Promise<Config> {
   return {
     auth: c.auth,
     room: !!(c.room || c.captcha || c.invites_only),
+    byCard: c.auth === "invite" || (c.auth === "open" && !!c.invites_only),
     keepsNames: !!c.keep_names,
     online: c.online,
   };
