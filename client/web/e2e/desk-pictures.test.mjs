@@ -90,7 +90,7 @@ check("a spot that is too busy leads to its painters, and the pictures' screen c
 check("the desk warns only if an unticked picture can lose tiles, and a spared painter's report closes", async () => {
   await openReport("Fred", 284, 80);
   const scribble = picture(host, "2 people");
-  const warning = host.getByText(/also painted in no\.\s2/);
+  const warning = host.getByText(/also painted in/);
   assert.match(await scribble.innerText(), /same people as no\.\s2/);
   await touch(host, scribble);
   await waitVisible(host, "25 tiles will change");
@@ -101,8 +101,13 @@ check("the desk warns only if an unticked picture can lose tiles, and a spared p
   await touch(host, ban);
   await touch(host, picture(host, "Bob"));
   await waitVisible(host, "72 tiles will change");
-  await warning.waitFor();
+  await waitVisible(host, /also painted in no\.\s2/);
   await checkDesk(host, "pictures-warning");
+  assert.ok(await host.isHidden(".desk-reach"));
+  await touch(host, ban);
+  await waitVisible(host, "also painted in pictures that you did not tick");
+  await waitVisible(host, "anywhere on the board. Their earlier tiles stay");
+  await touch(host, ban);
   await touch(host, picture(host, "Bob"));
   await touch(host, person(host, "Ann"));
   await waitVisible(host, "12 tiles will change");
@@ -118,7 +123,7 @@ check("a report on a cleaned tile shows the drawing too, and the host can spare 
   await touch(host, picture(host, "3 people"));
   await touch(host, person(host, "Tim"));
   await touch(host, host.getByLabel("Also ban 2 people for 12 hr"));
-  await person(host, "Tim", ".desk-people").getByText("left out").waitFor();
+  await person(host, "Tim", ".desk-people").getByText("spared").waitFor();
   await seeEverybody(host);
   await host.getByLabel("How long").selectOption({ label: "1 hr" });
   await waitVisible(host, "Also ban 2 people for 1 hr", ".desk-pinned");
@@ -164,15 +169,52 @@ check("in a large party a bystander comes first, and a ban waits until everybody
   await waitVisible(host, "Scroll through all pictures");
   assert.ok(await host.getByRole("button", { name: "Remove and ban" }).isDisabled());
   const first = host.locator(".desk-people .desk-person").first();
-  assert.match(await first.innerText(), /Wanda\s+other/);
+  assert.match(await first.innerText(), /Wanda\s+other[^]*14 tiles/);
+  const { height } = await first.boundingBox();
   await touch(host, first);
   await waitVisible(host, "Also ban 30 people");
+  assert.equal((await first.boundingBox()).height, height);
+  assert.ok(await host.isHidden(".desk-untick-near"), "nobody else painted there");
   await checkDesk(host, "pictures-bystander");
   await seeEverybody(host);
   await confirmStep(host);
   assert.deepEqual(await bannedUsers(), ["Grim", "Max", "Snarl", ...raiders].sort());
   await waitPlain(block, BLANK);
   await waitPlain(whisker, BLACK);
+});
+
+check("one button spares a picture's other painters, and a tap keeps a ban unless it adds a person", async () => {
+  const team = (word, letters) => [...letters].map((letter) => `${word} ${letter}`);
+  const [ghosts, skulls] = [team("Ghost", "abcd"), team("Skull", "abcdefghj")];
+  await paint([...ghosts, ...skulls, "Nina"], [], BLACK);
+  await paint(["Skull a"], [[30, 60]], RED);
+  await paint(["Nina"], [[30, 62]], BLUE);
+  await paint(skulls, tilesOf({ x: 20, y: 80, width: 7, height: 6 }), BLACK);
+  await paint(ghosts, tilesOf({ x: 27, y: 80, width: 5, height: 4 }), BLACK);
+  await openReport("Eva", 21, 81);
+  await touch(host, picture(host, "13 people"));
+  await touch(host, host.getByLabel("Also ban 13 people"));
+  await waitVisible(host, "Whole board");
+  await touch(host, person(host, "Ghost a", ".desk-people"));
+  await checkDesk(host, "pictures-untick-near");
+  await press(host, "Untick the others who painted there (3)");
+  await waitVisible(host, "Also ban 9 people");
+  assert.deepEqual((await host.locator(".desk-people :has(> :checked) strong").allInnerTexts()).sort(), skulls);
+  await touch(host, person(host, "Skull b", ".desk-people"));
+  await waitVisible(host, "Also ban 8 people");
+  assert.ok(await host.isHidden(".desk-untick-near"), "most people painted there");
+  await waitVisible(host, "37 tiles will change");
+  await lookAt(host, 30, 60, 16);
+  await host.locator("#board").press("Enter");
+  await waitVisible(host, "38 tiles will change");
+  assert.ok(await host.getByLabel("Also ban 8 people").isChecked());
+  await lookAt(host, 30, 62, 16);
+  await host.locator("#board").press("Enter");
+  await waitVisible(host, "the ban is unticked");
+  assert.ok(!(await host.getByLabel("Also ban 9 people").isChecked()));
+  await checkDesk(host, "pictures-ban-unticked");
+  await confirmStep(host);
+  await waitVisible(host, "No open reports");
 });
 
 check("an outline goes with its filling, and a tap or Enter adds the painter of what is left", async () => {

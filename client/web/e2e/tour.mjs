@@ -270,7 +270,8 @@ chapter("the host's desk", async () => {
   await host.waitForSelector(".desk-switch");
   await stop(host, "desk-rollback", ".desk-foot");
   await touch(host, host.locator(".desk-pinned .desk-check"));
-  await stop(host, "desk-before-ban", ".desk-people");
+  await host.waitForSelector(".desk-people");
+  await stop(host, "desk-before-ban", ".desk-step"); // the list of people scrolls
   await host.keyboard.press("Escape");
   await tab(host, "event");
   await touch(host, host.locator("#setup-open"));

@@ -150,7 +150,7 @@ export async function confirmBan(desk: Desk, users: readonly string[], options: 
   const submit = desk.openStep({
     title: titleOf(users),
     body: [pictures, hint(t("desk.banEffect")), form.fields.element],
-    pinned: [people.reminder],
+    pinned: [people.untickNear, people.reminder],
     risky: users.length > NAMES_MAX,
     action: { label: t("desk.ban"), variant: "danger", run },
     onClose: () => closed.abort(),

@@ -9,7 +9,7 @@ const FRAME_ZOOM_MAX = 24;
 /** How much of the uncovered view such a rectangle fills. */
 const FRAME_FRACTION = 0.85;
 /** The parts of the page that lie over the board. */
-const COVERS = ".top, .banner, .sides > *, .dock > *";
+const COVERS = ".top, .banner, .sides > *, .dock > *, .desk-curtain";
 const HANDLE_RADIUS_PX = 9;
 const LINE_COLOUR = "#2458d6";
 

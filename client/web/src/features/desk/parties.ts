@@ -15,7 +15,7 @@ import {
 } from "./rollback.ts";
 import { union, type Period } from "./scope.ts";
 import { codeOf, messageOf } from "./server.ts";
-import { check, hint, stack } from "./widgets.ts";
+import { check, hint, stack, timeText } from "./widgets.ts";
 
 /** The board shows this many tiles around the chosen pictures, so that the moderator sees what is left. */
 const MARGIN_TILES = 6;
@@ -71,7 +71,11 @@ class PartiesStep {
   readonly #more: HTMLElement;
   /** All that a ban hides. */
   readonly #choice = stack();
+  /** Says which tiles a ban removes. */
+  readonly #reach = h("p", { class: "desk-reach" });
   readonly #warning = h("p", { class: "desk-warning", role: "alert" });
+  /** Says why the ban has lost its tick, until it is ticked again. */
+  readonly #banEnded = h("p", { class: "desk-warning", role: "alert" });
   readonly #dismiss: HTMLElement | undefined;
   readonly #ban = h("input", { type: "checkbox" });
   readonly #banLabel = h("span");
@@ -108,10 +112,13 @@ class PartiesStep {
     await openPreview(desk, {
       words,
       isQuestion: true,
-      above: [this.#choice, this.#people.element],
+      above: [this.#choice, this.#reach, this.#people.element],
       people: { check: this.#people, isBan: () => this.#ban.checked },
       controls: [this.#banOptions, byHand],
-      pinned: { warning: this.#warning, controls: [check(this.#ban, this.#banLabel), this.#dismiss ?? ""] },
+      pinned: {
+        warnings: [this.#warning, this.#banEnded],
+        controls: [check(this.#ban, this.#banLabel), this.#dismiss ?? ""],
+      },
       key: () => [this.#users, this.#chosen.length > 0 && this.#scope, this.#ban.checked, this.#everywhere.checked],
       plan: () => this.#plan(),
       onChange: () => this.#update(),
@@ -119,7 +126,6 @@ class PartiesStep {
     });
     placing.onPick = (tile) => {
       const seen = this.#request;
-      if (this.#ban.checked) this.#ban.click(); // the answer appears among the parties' pictures
       this.#taps = this.#taps.then(() => this.#addPainter(tile, seen)).catch((e) => showSearchFailure(desk, e, tile));
     };
   }
@@ -226,16 +232,25 @@ class PartiesStep {
     const length = this.#banFields.lengthText;
     setText(this.#banLabel, n === 0 ? t("desk.party.banNobody") : t("desk.party.ban", { n, length }));
     this.#ban.disabled = n === 0 && !this.#ban.checked;
+    if (this.#ban.checked) setText(this.#banEnded, "");
     this.#choice.hidden = this.#ban.checked;
     this.#banOptions.hidden = !this.#ban.checked;
     this.#closeOption.hidden = !this.#network;
     if (this.#dismiss) this.#dismiss.hidden = !isEmpty;
     const alsoHit = this.#alsoHit;
     const numbers = alsoHit.map((card) => this.#cards.indexOf(card) + 1).join(", ");
-    setText(this.#warning, numbers && t("desk.party.alsoHit", { numbers }));
+    // A ban hides the numbered cards.
+    const warning = this.#ban.checked ? t("desk.party.alsoHitUnticked") : t("desk.party.alsoHit", { numbers });
+    setText(this.#warning, numbers && warning);
+    setText(this.#reach, this.#ban.checked && !isEmpty ? this.#reachText() : "");
     for (const card of alsoHit) card.element.hidden = false;
     for (const card of this.#cards) card.referTo(this.#cards);
     this.#more.hidden = this.#cards.every((card) => !card.element.hidden);
+  }
+
+  #reachText(): string {
+    const time = timeText(this.#scope.since_ms);
+    return this.#everywhere.checked ? t("desk.party.goesEverywhere", { time }) : t("desk.party.goesHere", { time });
   }
 
   /** A card shows who is left out. If that is everybody, it loses its tick, unless their own pictures are open. */
@@ -288,15 +303,21 @@ class PartiesStep {
     const isLeftOut = (painter: Party) => painter.staff !== undefined && this.#leavesOutStaff;
     const party = parties.find((painter) => isLeftOut(painter) || !seen || !removes(seen, painter, tile));
     if (!party || isLeftOut(party)) {
-      setText(this.#advice, party ? t("desk.party.staffTile") : t("desk.party.noPainter"));
+      const answer = party ? t("desk.party.staffTile") : t("desk.party.noPainter");
+      if (this.#ban.checked) return this.#desk.showNotice("busy", answer); // a ban hides the advice
+      setText(this.#advice, answer);
       this.#advice.scrollIntoView({ block: "nearest" });
       return;
+    }
+    // The moderator has to see a new person's picture before a ban.
+    if (this.#ban.checked && !this.#users.includes(party.users[0]!)) {
+      this.#ban.checked = false;
+      setText(this.#banEnded, t("desk.party.banAgain"));
     }
     const keyOf = ({ users, since_ms, rect }: Party) => JSON.stringify([users, since_ms, rect]);
     const card = this.#cards.find((known) => keyOf(known.party) === keyOf(party)) ?? this.#addCard(party);
     card.element.hidden = false;
     card.box.checked = true;
-    this.#ban.checked = false; // the moderator has to see the new picture
     card.box.dispatchEvent(new Event("change", { bubbles: true }));
     card.element.scrollIntoView({ block: "nearest" });
   }

@@ -2,7 +2,7 @@
 // Every step that bans several people has this part, and cannot be confirmed before it has been on screen.
 
 import { agoWords, h, setText, t } from "../../app.js";
-import type { PersonPicture } from "../../protocol/api.gen.ts";
+import type { PersonPicture, Rect } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { personCards, type PersonCard } from "./person-card.ts";
 import type { Scope } from "./scope.ts";
@@ -12,13 +12,15 @@ import { hint } from "./widgets.ts";
 const PAGE_PEOPLE = 300;
 /** More people than this get smaller cards. */
 const LARGE_CARDS_MAX = 24;
-/** Up to this many cards also say how much a person has painted, and since when. */
+/** Up to this many cards also say when a person began. */
 const DETAILED_CARDS_MAX = 6;
 
 export class PeopleCheck {
   readonly element = h("div", { class: "desk-check-people", hidden: true });
   /** Says why the ban has to wait. It belongs beside the step's buttons. */
   readonly reminder = h("p", { class: "desk-reminder", role: "status" });
+  /** Unticks those who painted where the person last unticked did. It belongs beside the step's buttons too. */
+  readonly untickNear: HTMLElement;
   /** The people who keep their accounts and their tiles, by the names or IDs that show was given. */
   readonly leftOut = new Set<string>();
 
@@ -34,6 +36,7 @@ export class PeopleCheck {
   /** The cards of the page in view, and the index of the next page's first person. The first page follows the last. */
   #cards: PersonCard[] = [];
   #nextStart = 0;
+  #lastUnticked: PersonCard | undefined;
   /** The people whose cards have been on screen. */
   readonly #seen = new Set<string>();
 
@@ -42,6 +45,9 @@ export class PeopleCheck {
     this.#desk = desk;
     this.#reporters = reporters;
     this.#tickAll = desk.button("", () => this.#toggleAll(), "small");
+    this.untickNear = desk.button("", () => this.#untickNeighbours());
+    this.untickNear.classList.add("desk-untick-near");
+    this.untickNear.hidden = true;
     this.#more = desk.button("", () => this.#turnPage());
     const heading = h("div", { class: "desk-people-count" }, this.#count, this.#tickAll);
     this.element.append(hint(t("desk.person.advice")), heading, this.#grid, this.#more);
@@ -93,6 +99,9 @@ export class PeopleCheck {
     setText(this.#count, t("desk.ticked", { n, all }));
     setText(this.#tickAll, n > 0 ? t("desk.person.untickAll") : t("desk.person.tickAll"));
     this.#tickAll.hidden = all < 2;
+    const near = this.#neighbours().length;
+    setText(this.untickNear, t("desk.person.untickNear", { n: near }));
+    this.untickNear.hidden = near < 2;
     this.element.toggleAttribute("data-ban", isBan);
     setText(this.reminder, isBan && this.hasUnseen ? t("desk.person.scroll") : "");
   }
@@ -114,9 +123,14 @@ export class PeopleCheck {
   #showPage(start: number): void {
     const end = start + PAGE_PEOPLE;
     this.#cards = personCards(this.#desk, this.#people.slice(start, end), (person) => this.#notes(person));
-    for (const { id, box, element } of this.#cards) {
+    this.#lastUnticked = undefined;
+    for (const card of this.#cards) {
+      const { id, box, element } = card;
       box.checked = !this.leftOut.has(id);
-      box.addEventListener("change", () => this.leftOut[box.checked ? "delete" : "add"](id));
+      box.addEventListener("change", () => {
+        this.leftOut[box.checked ? "delete" : "add"](id);
+        this.#lastUnticked = box.checked ? undefined : card;
+      });
       element.append(h("b", {}, t("desk.person.leftOut")));
     }
     this.#grid.replaceChildren(...this.#cards.map((card) => card.element));
@@ -128,13 +142,29 @@ export class PeopleCheck {
 
   #notes({ user, tiles, since_ms }: PersonPicture): string[] {
     const notes = this.#reporters.includes(user) ? [t("desk.party.reported")] : [];
-    if (!since_ms || this.#people.length > DETAILED_CARDS_MAX) return notes;
-    const began = t("desk.party.began", { ago: agoWords(this.#desk.nowMs - since_ms) });
-    return [...notes, t("desk.person.tiles", { n: tiles.length / 2 }), began];
+    if (!since_ms) return notes;
+    notes.push(t("desk.person.tiles", { n: tiles.length / 2 }));
+    if (this.#people.length > DETAILED_CARDS_MAX) return notes;
+    return [...notes, t("desk.party.began", { ago: agoWords(this.#desk.nowMs - since_ms) })];
+  }
+
+  /** The ticked people who painted in the same place as the one last unticked. Nobody, if most people painted there. */
+  #neighbours(): PersonPicture[] {
+    const place = this.#people.find(({ id }) => id === this.#lastUnticked?.id && this.leftOut.has(id))?.rect;
+    if (!place) return [];
+    const near = this.#people.filter(({ rect }) => rect && hasMiddleIn(rect, place) && hasMiddleIn(place, rect));
+    return 2 * near.length > this.#people.length ? [] : near.filter(({ id }) => !this.leftOut.has(id));
+  }
+
+  #untickNeighbours(): void {
+    for (const { id } of this.#neighbours()) this.leftOut.add(id);
+    this.#lastUnticked?.box.focus({ preventScroll: true }); // the button disappears
+    this.#announce();
   }
 
   #toggleAll(): void {
     const isAnyTicked = this.#people.some(({ id }) => !this.leftOut.has(id));
+    this.#lastUnticked = undefined;
     for (const { id } of this.#people) this.leftOut[isAnyTicked ? "add" : "delete"](id);
     this.#announce();
   }
@@ -155,4 +185,11 @@ export class PeopleCheck {
   #announce(): void {
     this.element.dispatchEvent(new Event("change", { bubbles: true }));
   }
+}
+
+/** Whether the middle of a rectangle lies within an area. */
+function hasMiddleIn(rect: Rect, area: Rect): boolean {
+  const x = rect.x + rect.width / 2 - area.x;
+  const y = rect.y + rect.height / 2 - area.y;
+  return x >= 0 && x <= area.width && y >= 0 && y <= area.height;
 }

@@ -59,7 +59,7 @@ interface Preview {
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
   /** What stays in sight while a long step scrolls. The warning about the size and the switch then do so too. */
-  readonly pinned?: { readonly warning: Child; readonly controls: readonly Child[] };
+  readonly pinned?: { readonly warnings: readonly Child[]; readonly controls: readonly Child[] };
   /** The pictures of those whom the action hits, somewhere in above. A ban waits until they have been on screen. */
   readonly people?: { readonly check: PeopleCheck; isBan(): boolean };
   /** The step is risky even if its plan is not large. */
@@ -142,7 +142,8 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     title: asQuestion(title),
     body: [pinned ? "" : sizeWarning, ...above, result, stack(...controls)],
     pinned: [
-      ...(pinned ? [sizeWarning, pinned.warning, row(...pinned.controls, pictureSwitch.element)] : []),
+      people?.check.untickNear ?? "",
+      ...(pinned ? [sizeWarning, ...pinned.warnings, row(...pinned.controls, pictureSwitch.element)] : []),
       people?.check.reminder ?? "",
     ],
     marks,
