@@ -39,7 +39,7 @@ small { display: block; font-size: 8pt; overflow-wrap: anywhere; }
 {{range .Cards}}<section>{{if $.Title}}<h2>{{$.Title}}</h2>{{end}}<b>{{.Name}}</b>{{.QR}}
 {{- if .Code}}<p>Scan it, or open<br><b>{{.Address}}</b>and sign in with your code:</p><code>{{.Code}}</code>
 <small>If that address does not work, ask for today's. Your code stays the same. Keep it secret.</small>
-{{- else}}<p>Scan it, or open the link. It is yours alone.</p><small>{{.Link}}</small>{{end}}</section>
+{{- else}}<p>Scan it, or open the link. It is yours alone.</p>{{end}}<small>{{.Link}}</small></section>
 {{end}}</main>
 </body>
 </html>
