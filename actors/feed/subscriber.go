@@ -367,7 +367,7 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 
 func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	h := &wire.ChunkHashes{Tick: s.frameNumber}
-	if r.Cols*r.Rows == 0 { // a page's probe, which is most frequent during an overload
+	if r.Cols*r.Rows == 0 { // a page only checks that the node answers; an overloaded node gets many such probes
 		return h
 	}
 	for id, version := range s.table {

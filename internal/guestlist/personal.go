@@ -59,7 +59,8 @@ func recipientsOf(line string) []string {
 			continue
 		}
 		for item := range strings.SplitSeq(line[start:at[1]], ";") {
-			if item = strings.Trim(item, " \t,"); strings.Trim(item, `"`) != "" {
+			item = strings.Trim(item, " \t,")
+			if strings.Trim(item, `"`) != "" {
 				recipients = append(recipients, item)
 			}
 		}
