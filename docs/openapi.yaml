@@ -4155,13 +4155,14 @@ components:
       additionalProperties: false
       properties:
         word: {type: string, description: The word as it would be saved.}
+        existing: {type: array, items: {type: string}, description: "Some of the board's own names that have the word."}
         masked: {type: boolean, description: "Its asterisks stand for letters, so it blocks only itself."}
         longer:
           type: array
           items: {type: string}
           description: >-
             Up to three ordinary names, or names on the board, that the word blocks only because of its `*`.
-            For a word without one, those that a `*` at its end would block.
+            For a word without one, those that a `*` at both ends would block.
     LeftOutWord:
       type: object
       required: [line, text, reason]

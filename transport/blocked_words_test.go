@@ -85,6 +85,8 @@ func TestWordsArePreviewedBeforeTheyAreSaved(t *testing.T) {
 	h.join("Wormwood")
 	preview := func(body string) response { return h.admin("POST", "/admin/v1/blocked-words/preview", body) }
 	for body, want := range map[string]string{
+		`{"text":"\nBad words:\nwormwood\nnewt"}`: `{"words":[{"word":"wormwood","existing":["Wormwood"]},{"word":"newt"}],` +
+			`"left_out":[{"line":2,"text":"Bad words:","reason":"heading"}]}`,
 		`{"text":"sl*g\nnewt\nNEWT"}`: `{"words":[{"word":"sl*g","masked":true},{"word":"newt"}],"left_out":[]}`,
 		`{"text":"1. worm\n2. f***\n3. ratn*","name":"W0rm"}`: `{"words":[{"word":"worm","longer":["Wormwood"]},` +
 			`{"word":"f***","masked":true},{"word":"ratn*","longer":["Ratna"]}],"left_out":[],"blocked_by":"worm"}`,

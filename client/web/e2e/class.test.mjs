@@ -152,7 +152,7 @@ check("the teacher blocks 10,000 words, and renames the pupil who has one", asyn
   await teacher.getByLabel("Words that names may not have").evaluate((field, text) => (field.value = text), words);
   await press(teacher, "Save");
   await waitVisible(teacher, "stay until you change them");
-  await waitVisible(teacher, "10,000 words", ".desk-list-form");
+  await waitVisible(teacher, /Already in a name on this board: \W?Bob Rat/);
   assert.ok(await teacher.isHidden(".desk-word-warnings"));
   await checkDesk(teacher, "blocked-words");
   await press(teacher, "Rename…", entry(teacher, "Bob Rat"));
@@ -237,8 +237,10 @@ check("each row of People shows its state", async () => {
   await tab(teacher, "people");
   await section(teacher, "Who may join");
   await pollFor(teacher, teacher.getByText("Shows no names"));
-  const states = { "Who may join": "Anybody", Bans: "1", "Players' groups": "None", Moderators: "Tess" };
-  states["Blocked words"] = "3 words";
+  const states = {
+    "Who may join": "Anybody", Players: "6 with a name", Bans: "1", "Players' groups": "None",
+    "Blocked words": "3 words", Moderators: "Tess",
+  };
   for (const [title, state] of Object.entries(states)) await waitState(teacher, title, state);
   const rows = await teacher.locator('#desk details[name="desk"] > summary span').allInnerTexts();
   assert.deepEqual([rows.length, rows.indexOf("")], [7, -1]);

@@ -3,6 +3,7 @@ package roster
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/board"
@@ -33,6 +34,8 @@ type PreviewedWord struct {
 	Word   string   `json:"word"`
 	Masked bool     `json:"masked,omitempty"`
 	Longer []string `json:"longer,omitempty"` // see names.Blocklist.LongerNames
+	// Existing has some of the board's own names that have the word.
+	Existing []string `json:"existing,omitempty"`
 }
 
 // postPreview answers POST /blocked-words/preview with what a text would block. It changes nothing.
@@ -52,12 +55,20 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return longList(err)
 	}
-	examples, err := h.exampleNames(r.Context())
+	leaveOutTitle(read, body.Text)
+	existing, err := h.existingNames(r.Context())
 	if err != nil {
 		return err
 	}
 	list := names.NewBlocklist(read.Words)
-	longer := list.LongerNames(examples, examplesMax)
+	longer := list.LongerNames(slices.Concat(existing, names.OrdinaryNames), examplesMax)
+	existingByWord := map[string][]string{}
+	for _, name := range existing {
+		word := list.Find(name)
+		if word != "" && len(existingByWord[word]) < examplesMax {
+			existingByWord[word] = append(existingByWord[word], name)
+		}
+	}
 	preview := WordsPreview{
 		Words:     make([]PreviewedWord, len(read.Words)),
 		LeftOut:   append([]names.LeftOutWord{}, read.LeftOut...),
@@ -66,18 +77,35 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 	}
 	for i, word := range read.Words {
 		hasMaskInside := strings.Contains(strings.Trim(word, "*"), "*") // as in "sh*t"
-		preview.Words[i] = PreviewedWord{Word: word, Masked: names.IsMasked(word) || hasMaskInside, Longer: longer[word]}
+		preview.Words[i] = PreviewedWord{
+			Word:     word,
+			Masked:   names.IsMasked(word) || hasMaskInside,
+			Longer:   longer[word],
+			Existing: existingByWord[word],
+		}
 	}
 	return httpjson.Write(w, http.StatusOK, preview)
 }
 
-// exampleNames returns names of the board's players and guests, and then ordinary ones.
-func (h *BlockedWords) exampleNames(ctx context.Context) ([]string, error) {
+// leaveOutTitle takes a first line such as "Bad words:" for a heading. Only the preview does, where the host sees it.
+func leaveOutTitle(list *names.WordList, text string) {
+	if len(list.Words) < 2 || !strings.HasSuffix(list.Words[0], ":") {
+		return
+	}
+	title := list.Words[0]
+	before, _, _ := strings.Cut(text, title)
+	heading := names.LeftOutWord{Line: strings.Count(before, "\n") + 1, Text: title, Reason: names.WordIsHeading}
+	list.LeftOut = slices.Insert(list.LeftOut, 0, heading)
+	list.Words = list.Words[1:]
+}
+
+// existingNames returns names of the board's players and guests.
+func (h *BlockedWords) existingNames(ctx context.Context) ([]string, error) {
 	isChosen := func(entry *board.NameEntry) bool { return !names.IsAssigned(entry.FullName()) }
 	owners, _, err := h.Directory.Search(ctx, isChosen, "", exampleOwnersMax)
 	var examples []string
 	for _, entry := range owners {
 		examples = append(examples, string(entry.FullName()))
 	}
-	return append(examples, names.OrdinaryNames...), err
+	return examples, err
 }

@@ -335,9 +335,11 @@ export type WordsPreview = {
 export type PreviewedWord = {
     /** @description The word as it would be saved. */
     readonly word: string;
+    /** @description Some of the board's own names that have the word. */
+    readonly existing?: readonly string[];
     /** @description Its asterisks stand for letters, so it blocks only itself. */
     readonly masked?: boolean;
-    /** @description Up to three ordinary names, or names on the board, that the word blocks only because of its `*`. For a word without one, those that a `*` at its end would block. */
+    /** @description Up to three ordinary names, or names on the board, that the word blocks only because of its `*`. For a word without one, those that a `*` at both ends would block. */
     readonly longer?: readonly string[];
 };
 export type LeftOutWord = {

@@ -1,6 +1,6 @@
 // The section "Players": the people who own a name. A board may have millions, so the server searches and pages the list.
 
-import { h, t, userWords } from "../../app.js";
+import { h, numberText, t, userWords } from "../../app.js";
 import { isErased } from "../../page/base/names.ts";
 import type { Invite, PeoplePage } from "../../protocol/api.gen.ts";
 import { confirmBan } from "./bans.ts";
@@ -20,7 +20,11 @@ export function playersSection(desk: Desk): Part {
     none: t(next ? "desk.noPlayersYet" : cursor ? "desk.noMoreMatches" : "desk.noPlayers"),
   });
   const finder = new Search(t("desk.findPlayer"), (search) => pages(desk, (page) => `people?${new URLSearchParams({ search, page })}`, read));
-  const state = () => t("desk.players.online", { count: desk.server.summary.people });
+  const state = () => {
+    const firstPage = desk.latest<PeoplePage>("people");
+    if (firstPage === undefined) return "";
+    return t("desk.players.named", { count: numberText(firstPage.people.length) + (firstPage.next ? "+" : "") });
+  };
   return section(t("desk.players"), state, () => [...finder.run(), botSearchButton(desk)], () => desk.revision);
 }
 

@@ -17,6 +17,7 @@ export class WordEditor {
   /** Names the words that need a look. It belongs beside Save. */
   readonly warnings = h("p", { class: "desk-banned desk-word-warnings", role: "status" });
   readonly #desk: Desk;
+  readonly #savedText: string;
   readonly #words: HTMLTextAreaElement;
   readonly #name = h("input", { autocomplete: "off", spellcheck: "false", maxlength: 48 });
   readonly #verdict = h("p", { class: "desk-verdict", role: "status" });
@@ -31,6 +32,7 @@ export class WordEditor {
 
   constructor(desk: Desk, text: string) {
     this.#desk = desk;
+    this.#savedText = text;
     this.#words = pasteField(desk, { ...PASTE_LIMITS, refusal: t("desk.blockedWords.tooLong") }, text);
     this.#words.addEventListener("input", () => {
       this.#columns = undefined;
@@ -131,7 +133,7 @@ export class WordEditor {
       const picker = table ? [hint(t("desk.blockedWords.columns")), columnPicker(table, ["word"], choose)] : [];
       this.#picker.replaceChildren(...picker);
     }
-    this.warnings.textContent = warningsText(preview);
+    this.warnings.textContent = this.text === this.#savedText ? "" : warningsText(preview);
     const focused = this.#view.querySelector(":focus");
     this.#view.replaceChildren(...wordsView(this.#desk, preview, this.#replacer(preview)));
     if (focused === null) return;

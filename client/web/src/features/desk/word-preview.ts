@@ -18,7 +18,9 @@ const isPhrase = (word: string) => /\S\s+\S/.test(word);
 const blocksLonger = ({ word, masked }: PreviewedWord) => !masked && word.endsWith("*");
 const hasWildcard = ({ word, masked }: PreviewedWord) => !masked && /^\*|\*$/.test(word);
 const blocksOthers = (word: PreviewedWord) => hasWildcard(word) && word.longer !== undefined;
-const isSurprising = (word: PreviewedWord) => word.masked === true || blocksOthers(word);
+const isSurprising = (word: PreviewedWord) => word.masked === true || word.existing !== undefined || blocksOthers(word);
+const hasExistingWholeWord = ({ existing = [], longer = [] }: PreviewedWord) =>
+  existing.some((name) => !longer.includes(name));
 const withWildcards = (word: string) => `*${withoutWildcards(word)}*`;
 const withoutWildcards = (word: string) => word.replace(/^\*+|\*+$/g, "");
 const labelOf = ({ word, masked }: PreviewedWord) => (masked ? word : withoutWildcards(word));
@@ -67,12 +69,14 @@ export function wordsView(desk: Desk, { words, left_out }: WordsPreview, replace
 function shownWords(words: readonly PreviewedWord[]): PreviewedWord[] {
   const surprising = words.filter(isSurprising).slice(-SHOWN_MAX / 2);
   const shown = new Set([...new Set([...surprising, ...words.slice(-SHOWN_MAX).reverse()])].slice(0, SHOWN_MAX));
-  return words.filter((word) => shown.has(word));
+  // A tick changes neither of these two, so no row moves under the host's finger.
+  const comesFirst = (word: PreviewedWord) => Number(word.masked === true || hasExistingWholeWord(word));
+  return words.filter((word) => shown.has(word)).sort((a, b) => comesFirst(b) - comesFirst(a));
 }
 
 /** known has all words of the list, without their wildcards. */
 function wordItem(desk: Desk, entry: PreviewedWord, known: ReadonlySet<string>, replace: Replace): HTMLElement {
-  const { word, masked, longer } = entry;
+  const { word, masked, longer, existing } = entry;
   const label = labelOf(entry);
   const change = () => replace(new Map([[word, box.checked ? withWildcards(word) : label]]));
   const name = `${label}: ${t("desk.blockedWords.longer")}`;
@@ -83,7 +87,8 @@ function wordItem(desk: Desk, entry: PreviewedWord, known: ReadonlySet<string>, 
   const lacksPlain = plain !== label.normalize() && !known.has(plain);
   const addPlain = () => replace(new Map([[word, `${word}\n${word.replace(label, () => plain)}`]]));
   const notes = [
-    masked ? hint(t("desk.blockedWords.masked")) : "",
+    masked ? h("p", { class: "desk-banned" }, t("desk.blockedWords.masked")) : "",
+    existing ? h("p", { class: "desk-banned" }, t("desk.blockedWords.existing", { names: existing.join(", ") })) : "",
     blocksLonger(entry) && !word.startsWith("*") ? hint(t("desk.blockedWords.atStart")) : "",
     longer ? h("p", { class: blocksOthers(entry) ? "desk-banned" : "desk-hint" }, examples) : "",
     isPhrase(label) ? hint(t("desk.blockedWords.phrase")) : "",
