@@ -81,6 +81,8 @@ class PartiesStep {
   readonly #banLabel = h("span");
   readonly #banFields: BanFields;
   readonly #everywhere = h("input", { type: "checkbox", checked: true });
+  /** It stands above the people's pictures, because a crowd would push it far out of view. */
+  readonly #everywhereOption = check(this.#everywhere, t("desk.everywhere"));
   readonly #close = h("input", { type: "checkbox" });
   readonly #closeOption = stack(check(this.#close, t("desk.closeNetwork")), hint(t("desk.networkIsBlock")));
   readonly #banOptions: HTMLElement;
@@ -95,7 +97,7 @@ class PartiesStep {
     this.#dismiss = report && dismissButton(desk, report);
     this.#ban.addEventListener("change", () => this.#choice.parentElement!.scrollTo(0, 0));
     this.#banFields = new BanFields(desk, "ticked");
-    this.#banOptions = stack(this.#banFields.element, check(this.#everywhere, t("desk.everywhere")), this.#closeOption);
+    this.#banOptions = stack(this.#banFields.element, this.#closeOption);
   }
 
   async open(painter: PainterPart | undefined): Promise<void> {
@@ -112,7 +114,7 @@ class PartiesStep {
     await openPreview(desk, {
       words,
       isQuestion: true,
-      above: [this.#choice, this.#reach, this.#people.element],
+      above: [this.#choice, this.#reach, this.#everywhereOption, this.#people.element],
       people: { check: this.#people, isBan: () => this.#ban.checked },
       controls: [this.#banOptions, byHand],
       pinned: {
@@ -235,6 +237,7 @@ class PartiesStep {
     if (this.#ban.checked) setText(this.#banEnded, "");
     this.#choice.hidden = this.#ban.checked;
     this.#banOptions.hidden = !this.#ban.checked;
+    this.#everywhereOption.hidden = !this.#ban.checked;
     this.#closeOption.hidden = !this.#network;
     if (this.#dismiss) this.#dismiss.hidden = !isEmpty;
     const alsoHit = this.#alsoHit;
