@@ -11,7 +11,7 @@ var OrdinaryNames = strings.Fields(`
 	Ida Isabel Ivan Jakub Jan Jasmine Julia Kacper Karim Kasia Killian Laura Lea Leon Liam Lucas Maria Mateo Max Mia
 	Mohammed Murat Nadia Nazim Nazira Nigel Noah Olivia Oscar Pablo Paul Penelope Peter Piotr Pooja Priya Quentin
 	Rafael Ratna Rosa Sam Sara Sextus Sofia Suki Theo Titus Tom Ursula Valentina Wanda Willow Xavier Yusuf Zoe
-	Analysts Apex Arsenal Assassins Assembly Batman Butterfly Buttons Classic Cockatoo Cocktail Cowboys Cumulus
+	Analysts Apex Arsenal Assassins Assembly Batman Butterfly Buttons Classic Closer Cockatoo Cocktail Cowboys Cumulus
 	Dumbledore Dumbo Essex Father Grapes Hello Hitchcock Peacock Pigeon Pirates Poodle Rapid Rattlesnake Scrapbook Shiitake
 	Skills Sussex Therapist Titan
 	Barsch Dummy Kuhle Marsch Sauber Sauerkraut Computadora Concha Conejo Cultura Pedro Pisa Ratoncito

@@ -245,4 +245,7 @@ check("each row of People shows its state", async () => {
   const rows = await teacher.locator('#desk details[name="desk"] > summary span').allInnerTexts();
   assert.deepEqual([rows.length, rows.indexOf("")], [7, -1]);
   await checkDesk(teacher, "people-rows");
+  await section(teacher, "Players");
+  await entry(teacher, "Robert").getByText("Banned").waitFor();
+  assert.doesNotMatch(await entry(teacher, "Ann Lee").innerText(), /Banned/);
 });

@@ -190,6 +190,9 @@ export function liftButton(desk: Desk, user: string): HTMLElement {
   return desk.button(label, () => desk.openStep({ title: question(t("desk.liftTitle", who)), body: [t("desk.liftEffect", who)], action: { label, run } }));
 }
 
+/** Returns the first page of the active bans, or undefined while it loads. */
+export const newestBans = (desk: Desk) => desk.latest<Ban[]>(`bans?active=1&limit=${PAGE_ROWS}`);
+
 export function bansSection(desk: Desk): Part {
   const banItem = (b: Ban) => item(userWords(b.user), [banText(b.until_ms), quoted(b.reason), t("desk.by", { who: byText(b) })], liftButton(desk, b.user));
   const search = new Search(t("desk.findBan"), (q) => {
@@ -200,6 +203,6 @@ export function bansSection(desk: Desk): Part {
       none: offset ? t("desk.noMoreMatches") : q ? t("desk.noMatch") : t("desk.noBans"),
     }));
   });
-  const state = () => countText(desk.latest<Ban[]>(`bans?active=1&limit=${PAGE_ROWS}`), PAGE_ROWS);
+  const state = () => countText(newestBans(desk), PAGE_ROWS);
   return section(t("desk.bans"), state, () => search.run(), () => desk.revision);
 }

@@ -3,7 +3,7 @@
 import { h, numberText, t, userWords } from "../../app.js";
 import { isErased } from "../../page/base/names.ts";
 import type { Invite, PeoplePage } from "../../protocol/api.gen.ts";
-import { confirmBan } from "./bans.ts";
+import { banText, confirmBan, liftButton, newestBans } from "./bans.ts";
 import { cardButtons } from "./cards.ts";
 import type { Desk } from "./desk.ts";
 import { inviteName, linkButton, revokeButton, showPersonalLink } from "./links.ts";
@@ -25,7 +25,9 @@ export function playersSection(desk: Desk): Part {
     if (firstPage === undefined) return "";
     return t("desk.players.named", { count: numberText(firstPage.people.length) + (firstPage.next ? "+" : "") });
   };
-  return section(t("desk.players"), state, () => [...finder.run(), botSearchButton(desk)], () => desk.revision);
+  // The button comes first. While the list loads again, it gets the focus, and the panel scrolls to it.
+  const build = () => [botSearchButton(desk), ...finder.run()];
+  return section(t("desk.players"), state, build, () => [desk.revision, newestBans(desk) ?? []]);
 }
 
 function playerItem(desk: Desk, person: Invite): HTMLElement {
@@ -35,11 +37,17 @@ function playerItem(desk: Desk, person: Invite): HTMLElement {
   const me = isMe(desk, name);
   const mayRename = me || !role || (role === "moderator" && desk.isHost); // the server refuses others of the same rank
   const mayEnd = desk.isHost && role !== "host";
-  const lines = [role ? t(`desk.role.${role}`) : "", state === "revoked" || state === "expired" ? t("desk.linkEnded") : ""];
+  const ban = newestBans(desk)?.find(({ user }) => user === name);
+  const lines = [
+    role ? t(`desk.role.${role}`) : "",
+    ban ? banText(ban.until_ms) : "",
+    state === "revoked" || state === "expired" ? t("desk.linkEnded") : "",
+  ];
+  const banButton = ban ? liftButton(desk, name) : desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [name]));
   return item(whole, lines, desk.menu(whole, [
     mayRename ? desk.button(`${t("desk.rename")}…`, () => confirmRename(desk, whole)) : "",
     ...(mayEnd ? linkButtons(desk, person) : []),
-    role || me ? "" : desk.button(`${t("desk.ban")}…`, () => confirmBan(desk, [name])),
+    role || me ? "" : banButton,
     mayEnd ? desk.button(`${t("desk.erase")}…`, () => confirmErase(desk, whole)) : "",
   ]));
 }

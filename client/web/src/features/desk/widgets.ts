@@ -67,7 +67,8 @@ export function keyed(
     shown = next;
     const focused = element.contains(document.activeElement) ? document.activeElement : null;
     element.replaceChildren(...build());
-    if (focused === null) return;
+    if (!(focused instanceof HTMLElement)) return;
+    if (focused.isConnected) return focused.focus(); // such as a search field that outlasts the rebuild
     const buttons = [...element.querySelectorAll("button")];
     const successor = buttons.find((button) => button.textContent === focused.textContent) ?? buttons[0];
     successor?.focus();
