@@ -99,11 +99,11 @@ func (l *List) Entries(columns []pasted.Column) ([]Entry, error) {
 
 // textIn joins the cells of some columns.
 func (r row) textIn(columns []int) string {
-	text := ""
+	var cells []string
 	for _, column := range columns {
-		text += " " + r.cell(column)
+		cells = append(cells, r.cell(column))
 	}
-	return strings.TrimSpace(text)
+	return strings.TrimSpace(strings.Join(cells, " "))
 }
 
 // isHeadingAt reports whether a table's row has headings. They may be repeated, or begin another table.
