@@ -32,7 +32,8 @@ export function cardField(id: string, label: string, value = ""): ReturnType<typ
   const attributes = { class: "card-code", placeholder: "••••-••••-••••", autocapitalize: "characters" };
   const card = field(id, label, { ...attributes, autocorrect: "off", enterkeyhint: "go", value });
   // A change of the text would confuse a keyboard that is composing a word.
-  card.input.addEventListener("input", (e) => (e as InputEvent).isComposing || addDashes(card.input));
+  const isComposing = (e: Event) => (e as InputEvent).inputType === "insertCompositionText";
+  card.input.addEventListener("input", (e) => isComposing(e) || addDashes(card.input));
   card.input.addEventListener("compositionend", () => addDashes(card.input));
   return card;
 }
