@@ -104,8 +104,8 @@ func TestSecrets(t *testing.T) {
 			t.Errorf("%s has the same value in two runs, or compose.yaml does not use it", l[1])
 		}
 	}
-	if len(lines) != 4 {
-		t.Errorf("got %d secrets, want 4", len(lines))
+	if len(lines) != 3 {
+		t.Errorf("got %d secrets, want 3", len(lines))
 	}
 }
 
