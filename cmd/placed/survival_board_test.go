@@ -82,8 +82,17 @@ func (b *usedBoard) lists(command, text string, a age) bool {
 
 // get reads a route of the operators.
 func (b *usedBoard) get(path string) string {
+	return string(b.operator().send("GET", "/admin/v1"+path, "").want(200).body)
+}
+
+func (b *usedBoard) operator() visitor {
 	token := strings.TrimSpace(readText(b.t, filepath.Join(b.dir, "admin-token")))
-	return string(visitor{t: b.t, url: b.admin, token: token}.send("GET", "/admin/v1"+path, "").want(200).body)
+	return visitor{t: b.t, url: b.admin, token: token}
+}
+
+// isListed reports whether a group is in the directory. An erasure removes groups in the background, so it may be gone.
+func (b *usedBoard) isListed(id string) bool {
+	return strings.Contains(string(b.operator().send("GET", "/admin/v1/groups/"+id, "").body), `"listed":true`)
 }
 
 // logs reports whether the moderators' log has an entry with a note.

@@ -225,7 +225,7 @@ var storedStates = []storedState{
 		stores: "ClassGroups groups:founded groups:renamed groups:editors groups:listed groups:upload groups:template groups:deleted groups:follows",
 		create: func(b *usedBoard, a age) { b.found("Ann", a, "Club") },
 		exists: func(b *usedBoard, a age) bool {
-			return b.hasGroup("Club", a, 1) && strings.Contains(b.get("/groups/"+b.noted["Club"+a.String()]), `"listed":true`)
+			return b.hasGroup("Club", a, 1) && b.isListed(b.noted["Club"+a.String()])
 		},
 	},
 	{
