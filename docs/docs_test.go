@@ -18,7 +18,7 @@ var checked = []string{
 	"docs/cluster.md", "docs/edges.md", "docs/alerts.md", "docs/failures.md", "docs/host-an-event.md", "docs/adr/*.md",
 	"docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md", "docs/watchers.md",
 	"docs/README.md", "docs/install.md", "docs/glossary.md", "docs/what-survives.md",
-	"docs/cluster-reference.md", "docs/kubernetes.md", "docs/party.md",
+	"docs/cluster-backups.md", "docs/cluster-reference.md", "docs/kubernetes.md", "docs/party.md",
 	"docs/http-api.md", "docs/privacy.md", "docs/contributing/*.md",
 }
 
