@@ -19,6 +19,7 @@ var checked = []string{
 	"docs/secrets.md", "docs/backups.md", "docs/monitoring.md", "docs/upgrading.md", "docs/domain.md", "docs/watchers.md",
 	"docs/README.md", "docs/install.md", "docs/glossary.md", "docs/what-survives.md",
 	"docs/cluster-backups.md", "docs/cluster-reference.md", "docs/kubernetes.md", "docs/party.md",
+	"docs/practice-cluster.md",
 	"docs/http-api.md", "docs/privacy.md", "docs/contributing/*.md",
 }
 
