@@ -235,7 +235,7 @@ var (
 // outside lists the names that the sources do not declare, such as other programs and their settings.
 var outside = map[string]bool{
 	"kill -9": true, "ulimit -n": true, "journalctl -u placed": true, "journalctl -u cassandra": true, "sendto": true,
-	"journalctl -u haproxy": true, "systemctl reload haproxy": true, "ip address": true,
+	"journalctl -u haproxy": true, "ip address": true,
 	"package: what it does": true, "commitlog_sync": true, "batch": true, "group": true, "paxos_variant: v2": true,
 	"-o json": true, "./placed-data": true, "placed-data/admin-token": true, // made at the first start
 }
