@@ -25,6 +25,7 @@ const (
 	javaVersionTimeout = 10 * time.Second
 	heap               = "512m"
 	disposableHeap     = "1g"   // of a node that may hold the keyspaces of all tests, or has the stock settings
+	optimizedHeap      = "2g"   // of a node for benchmarks, which leave their keyspaces behind
 	ringHeap           = "384m" // of each node of a ring
 	directMemory       = "256m"
 
@@ -119,6 +120,8 @@ func javaArgs(o Options, lib string) ([]string, error) {
 	}
 	size := heap
 	switch {
+	case o.Optimize:
+		size = optimizedHeap
 	case o.Disposable, o.EditStock != nil:
 		size = disposableHeap
 	case len(o.ring) > 0:
