@@ -45,7 +45,7 @@ type peoplePart struct {
 func (c *peopleCommand) parts() []peoplePart {
 	var binary, cassandra string
 	if c.AgainstPlaced == "" {
-		binary = " --against-placed FILE (a binary of release 0.2.0; see bench/README.md)"
+		binary = " --against-placed FILE (a binary of release 0.2.0; see docs/contributing/benchmarks.md)"
 	}
 	if len(c.CassandraHosts) == 0 {
 		cassandra = " --cassandra-hosts 127.0.0.1 (make cassandra starts one)"
