@@ -32,7 +32,7 @@ type fault struct {
 	inject func(s *site) (heal func())
 	// named lists what the status may call the fault of a node. It calls all faults of Cassandra board.FaultCassandra.
 	named []board.FaultKind
-	// notOn lists the machines that cannot have the fault. docs/failures.md says why.
+	// notOn lists the machines that cannot have the fault. docs/contributing/fault-table.md says why.
 	notOn []machine
 }
 
