@@ -76,22 +76,49 @@ func dashboardExpressions(t *testing.T) []string {
 	return list
 }
 
-// TestEveryAlertIsDocumented checks that the alerts and the sections of docs/alerts.md match, and that each section is
-// complete.
-func TestEveryAlertIsDocumented(t *testing.T) {
-	sections := map[string]string{}
-	for _, section := range strings.Split(readFile(t, "../docs/alerts.md"), "\n### ")[1:] {
-		name, text, _ := strings.Cut(section, "\n")
-		sections[name] = text
+// alertHeadings names the part of docs/alerts.md that holds the alerts of each severity.
+var alertHeadings = map[string]string{"page": "Urgent alerts", "ticket": "Alerts that can wait until the morning"}
+
+// alertSection is what docs/alerts.md says about one alert.
+type alertSection struct {
+	under string // the heading of the page's part
+	text  string
+}
+
+// alertSections returns the sections of docs/alerts.md by the names of their alerts.
+func alertSections(t *testing.T) map[string]alertSection {
+	t.Helper()
+	sections := map[string]alertSection{}
+	for _, part := range strings.Split(readFile(t, "../docs/alerts.md"), "\n## ") {
+		heading, _, _ := strings.Cut(part, "\n")
+		for _, section := range strings.Split(part, "\n### ")[1:] {
+			name, text, _ := strings.Cut(section, "\n")
+			if strings.HasPrefix(name, "Placed") { // the other sections describe faults
+				sections[name] = alertSection{under: heading, text: text}
+			}
+		}
 	}
+	return sections
+}
+
+// TestEveryAlertIsDocumented checks that the alerts and the sections of docs/alerts.md match. Each section must be
+// complete, and stand under the heading for its severity.
+func TestEveryAlertIsDocumented(t *testing.T) {
+	sections := alertSections(t)
+	parts := []string{".\n\n**Players:** ", "\n**Check:** ", "\n**Do:** "} // the first one follows the alert's meaning
 	for _, r := range rules(t) {
-		for _, part := range []string{".\n**Check:** ", "\n**Do:** "} { // the first one follows the alert's meaning
-			if !strings.Contains(sections[r.Alert], part) {
+		section, severity := sections[r.Alert], r.Labels["severity"]
+		for _, part := range parts {
+			if !strings.Contains(section.text, part) {
 				t.Errorf("the section on %s in docs/alerts.md lacks %q", r.Alert, part)
 			}
 		}
-		if s := r.Labels["severity"]; s != "page" && s != "ticket" || r.Annotations["summary"] == "" {
-			t.Errorf("%s: severity %q, summary %q", r.Alert, s, r.Annotations["summary"])
+		heading, known := alertHeadings[severity]
+		if !known || r.Annotations["summary"] == "" {
+			t.Errorf("%s: severity %q, summary %q", r.Alert, severity, r.Annotations["summary"])
+		}
+		if section.under != heading {
+			t.Errorf("docs/alerts.md has %s under %q, want %q", r.Alert, section.under, heading)
 		}
 		delete(sections, r.Alert)
 	}

@@ -1,4 +1,4 @@
-# Alerts of placed. Each has a section in docs/alerts.md: what it means, what to look at, what to do.
+# Alerts of placed. Each has a section in docs/alerts.md: what it means, whether players suffer, what to do.
 # severity: page wakes somebody, ticket waits for the morning. Everything assumes that the job is called placed.
 # Scrape at least every 30 seconds.
 #
