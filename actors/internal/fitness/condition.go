@@ -84,7 +84,7 @@ const (
 	Overflowing    // the node is Full, and a peer has room
 )
 
-// consequence says what a finding costs, and what operators read about it. docs/cluster.md has the same table of faults.
+// consequence says what a finding costs, and what operators read about it. docs/alerts.md describes the same faults.
 type consequence struct {
 	finding Condition
 	lost    duty.Set
