@@ -89,7 +89,7 @@ type alertSection struct {
 func alertSections(t *testing.T) map[string]alertSection {
 	t.Helper()
 	sections := map[string]alertSection{}
-	for _, part := range strings.Split(readFile(t, "../docs/alerts.md"), "\n## ") {
+	for part := range strings.SplitSeq(readFile(t, "../docs/alerts.md"), "\n## ") {
 		heading, _, _ := strings.Cut(part, "\n")
 		for _, section := range strings.Split(part, "\n### ")[1:] {
 			name, text, _ := strings.Cut(section, "\n")
