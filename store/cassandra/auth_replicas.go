@@ -52,7 +52,7 @@ func (s *Store) AuthReplicaCheck() worker.Worker {
 
 // checkAuthReplicas returns nil if Cassandra asks for no login, or has too few nodes to survive a failure anyway.
 func (s *Store) checkAuthReplicas(ctx context.Context) error {
-	dc := localDC{name: s.dataCentre, nodes: len(s.session.hosts.all())}
+	dc := localDataCentre{name: s.dataCentre, nodes: len(s.session.hosts.all())}
 	if !s.session.askedForLogin.Load() || dc.nodes < replicationDefault {
 		return nil
 	}

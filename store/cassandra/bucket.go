@@ -45,14 +45,14 @@ func (s *Store) recordHint(p store.Partition, version uint64) {
 	s.journals[p] = progress{old.confirmed, max(old.hint, version)}
 }
 
-func (s *Store) progress(p store.Partition) progress {
+func (s *Store) progressOf(p store.Partition) progress {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.journals[p]
 }
 
-// bucket returns the bucket of a version >= 1.
-func (s *Store) bucket(version uint64) int { return int((version - 1) / s.bucketCommits) }
+// bucketOf returns the bucket of a version >= 1.
+func (s *Store) bucketOf(version uint64) int { return int((version - 1) / s.bucketCommits) }
 
 // bucketEnd returns the last version of a bucket.
 func (s *Store) bucketEnd(bucket int) uint64 { return uint64(bucket+1) * s.bucketCommits }
@@ -61,8 +61,8 @@ func (s *Store) bucketEnd(bucket int) uint64 { return uint64(bucket+1) * s.bucke
 func (s *Store) opensBucket(version uint64) bool { return (version-1)%s.bucketCommits == 0 }
 
 const (
-	shardHead   = "SELECT DISTINCT head_version, head FROM KEYSPACE.shards WHERE shard = ?"
-	journalHead = "SELECT DISTINCT head_version, head FROM KEYSPACE.journals WHERE journal = ? AND bucket = ?"
+	shardHeadRead   = "SELECT DISTINCT head_version, head FROM KEYSPACE.shards WHERE shard = ?"
+	journalHeadRead = "SELECT DISTINCT head_version, head FROM KEYSPACE.journals WHERE journal = ? AND bucket = ?"
 )
 
 // Head implements store.Store.
@@ -71,7 +71,7 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 		return store.Head{}, fmt.Errorf("cassandra: head of %s: %w", p, store.ErrInvalid)
 	}
 	if !p.IsJournal() {
-		return s.readHead(ctx, gocql.Consistency(s.serial), p, shardHead, int(p.Index))
+		return s.readHead(ctx, gocql.Consistency(s.serial), p, shardHeadRead, int(p.Index))
 	}
 	h, err := s.searchHead(ctx, gocql.Consistency(s.serial), p)
 	if err == nil {
@@ -112,18 +112,18 @@ func (s *Store) searchHead(ctx context.Context, level gocql.Consistency, p store
 	last, empty := -1, -1 // the highest bucket seen with a head, the lowest seen without one (-1: none yet)
 	step := 1             // doubles with each step forward
 	probe := 0
-	if hint := s.progress(p).hint; hint > 0 {
-		probe = s.bucket(hint)
+	if hint := s.progressOf(p).hint; hint > 0 {
+		probe = s.bucketOf(hint)
 	}
 	for {
-		h, err := s.readHead(ctx, level, p, journalHead, p.String(), probe)
+		h, err := s.readHead(ctx, level, p, journalHeadRead, p.String(), probe)
 		if err != nil {
 			return store.Head{}, err
 		}
 		switch {
 		case h.Version == 0:
 			empty = probe
-		case s.bucket(h.Version) != probe:
+		case s.bucketOf(h.Version) != probe:
 			return store.Head{}, fmt.Errorf("cassandra: %s: bucket %d has head %d: %w", p, probe, h.Version, store.ErrCorrupt)
 		case h.Version < s.bucketEnd(probe):
 			return h, nil

@@ -65,7 +65,7 @@ func TestHeadIsFoundFromAnyHint(t *testing.T) {
 			if h, err := reader.Head(t.Context(), p); err != nil || h.Version != v || h.Attempt != v {
 				t.Fatalf("from hint %d: head %+v, %v, want version %d", hint, h, err, v)
 			}
-			if got := reader.progress(p); got.confirmed != v {
+			if got := reader.progressOf(p); got.confirmed != v {
 				t.Fatalf("from hint %d: confirmed %d, want %d", hint, got.confirmed, v)
 			}
 		}
@@ -85,7 +85,7 @@ func TestSnapshotIsOnlyAHint(t *testing.T) {
 	if _, err := other.Snapshot(t.Context(), b, 6); err != nil {
 		t.Fatal(err)
 	}
-	if got := other.progress(store.Block(b)); got != (progress{confirmed: 0, hint: 6}) {
+	if got := other.progressOf(store.Block(b)); got != (progress{confirmed: 0, hint: 6}) {
 		t.Fatalf("got %+v, want hint 6 and nothing confirmed", got)
 	}
 	wantNotApplied(t, other, blockCommit(b, 7, 70), 1, 1)

@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	shardFirst    = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = null"
-	shardUpdate   = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = ?"
-	shardRowWrite = "UPDATE KEYSPACE.shards SET value = ? WHERE shard = ? AND key = ?"
-	claimInsert   = shardRowWrite + " IF value = null"
-	claimUpdate   = shardRowWrite + " IF value = ?"
+	shardHeadCreate = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = null"
+	shardHeadUpdate = "UPDATE KEYSPACE.shards SET head_version = ?, head = ? WHERE shard = ? IF head_version = ?"
+	shardRowWrite   = "UPDATE KEYSPACE.shards SET value = ? WHERE shard = ? AND key = ?"
+	claimInsert     = shardRowWrite + " IF value = null"
+	claimUpdate     = shardRowWrite + " IF value = ?"
 
-	journalFirst    = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = null"
-	journalUpdate   = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = ?"
-	journalRowWrite = "UPDATE KEYSPACE.journals SET value = ? WHERE journal = ? AND bucket = ? AND version = ?"
+	journalHeadCreate = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = null"
+	journalHeadUpdate = "UPDATE KEYSPACE.journals SET head_version = ?, head = ? WHERE journal = ? AND bucket = ? IF head_version = ?"
+	journalRowWrite   = "UPDATE KEYSPACE.journals SET value = ? WHERE journal = ? AND bucket = ? AND version = ?"
 )
 
 // Commit implements store.Store.
@@ -28,14 +28,14 @@ func (s *Store) Commit(ctx context.Context, c *store.Commit) (store.Result, erro
 	if err := c.Validate(); err != nil {
 		return store.Result{}, err
 	}
-	if err := s.begin(); err != nil {
+	if err := s.beginCall(); err != nil {
 		return store.Result{}, err
 	}
-	defer s.end()
-	if err := s.writes.acquire(ctx); err != nil {
+	defer s.endCall()
+	if err := s.writeLimit.acquire(ctx); err != nil {
 		return store.Result{}, fmt.Errorf("cassandra: commit %d of %s not sent: %w", c.Head.Version, c.Partition, err)
 	}
-	defer s.writes.release()
+	defer s.writeLimit.release()
 	r, err := s.commit(ctx, c)
 	if err != nil {
 		return store.Result{}, fmt.Errorf("cassandra: commit %d of %s: %w: %w", c.Head.Version, c.Partition, store.ErrUnknown, err)
@@ -54,9 +54,9 @@ func (s *Store) commit(ctx context.Context, c *store.Commit) (store.Result, erro
 		}
 	}
 	start := time.Now()
-	applied, err := s.send(s.batch(ctx, c, version-1), make([]any, notAppliedColumns(p))...) // nil skips a column
+	applied, err := s.executeBatch(s.commitBatch(ctx, c, version-1), make([]any, notAppliedColumns(p))...) // nil skips a column
 	s.metrics.observeCAS(ctx, requestKind{opCommit, p.Class}, start, applied, err)
-	s.recordCommit(ctx, err)
+	s.recordWriteOutcome(ctx, err)
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -83,7 +83,7 @@ func (s *Store) mayOpenBucket(ctx context.Context, p store.Partition, version ui
 		}
 		return store.Head{}, true, nil
 	}
-	if s.progress(p).confirmed >= version-1 {
+	if s.progressOf(p).confirmed >= version-1 {
 		return store.Head{}, true, nil
 	}
 	head, err := s.Head(ctx, p)
@@ -97,39 +97,39 @@ func (s *Store) newBatch(ctx context.Context) *gocql.Batch {
 	return s.session.NewBatch(gocql.LoggedBatch).WithContext(ctx).SerialConsistency(s.serial).DefaultTimestamp(false)
 }
 
-// batch makes the conditional batch of a commit that replaces the version previous. The row writes are updates and not inserts, which saves
+// commitBatch makes the conditional batch of a commit that replaces the version previous. The row writes are updates and not inserts, which saves
 // the row markers.
-func (s *Store) batch(ctx context.Context, c *store.Commit, previous uint64) *gocql.Batch {
+func (s *Store) commitBatch(ctx context.Context, c *store.Commit, previous uint64) *gocql.Batch {
 	b := s.newBatch(ctx)
 	version := int64(c.Head.Version)
 	head := appendHead(nil, &c.Head)
 	if c.Partition.IsJournal() {
-		name, bucket := c.Partition.String(), s.bucket(c.Head.Version)
+		name, bucket := c.Partition.String(), s.bucketOf(c.Head.Version)
 		if s.opensBucket(previous + 1) {
-			b.Query(s.cql(journalFirst), version, head, name, bucket)
+			b.Query(s.withKeyspace(journalHeadCreate), version, head, name, bucket)
 		} else {
-			b.Query(s.cql(journalUpdate), version, head, name, bucket, int64(previous))
+			b.Query(s.withKeyspace(journalHeadUpdate), version, head, name, bucket, int64(previous))
 		}
 		for i := range c.Rows {
-			b.Query(s.cql(journalRowWrite), notNull(c.Rows[i].Value), name, bucket, int64(previous)+1+int64(i))
+			b.Query(s.withKeyspace(journalRowWrite), notNull(c.Rows[i].Value), name, bucket, int64(previous)+1+int64(i))
 		}
 		return b
 	}
 	shard, rows := int(c.Partition.Index), c.Rows
 	switch isClaim := c.Partition.Class == store.ClassClaims; {
 	case isClaim && c.Expected == nil:
-		b.Query(s.cql(claimInsert), rows[0].Value, shard, rows[0].Key)
+		b.Query(s.withKeyspace(claimInsert), rows[0].Value, shard, rows[0].Key)
 		rows = rows[1:]
 	case isClaim:
-		b.Query(s.cql(claimUpdate), rows[0].Value, shard, rows[0].Key, c.Expected)
+		b.Query(s.withKeyspace(claimUpdate), rows[0].Value, shard, rows[0].Key, c.Expected)
 		rows = rows[1:]
 	case previous == 0:
-		b.Query(s.cql(shardFirst), version, head, shard)
+		b.Query(s.withKeyspace(shardHeadCreate), version, head, shard)
 	default:
-		b.Query(s.cql(shardUpdate), version, head, shard, int64(previous))
+		b.Query(s.withKeyspace(shardHeadUpdate), version, head, shard, int64(previous))
 	}
 	for i := range rows {
-		b.Query(s.cql(shardRowWrite), notNull(rows[i].Value), shard, rows[i].Key)
+		b.Query(s.withKeyspace(shardRowWrite), notNull(rows[i].Value), shard, rows[i].Key)
 	}
 	return b
 }
@@ -151,12 +151,12 @@ func notAppliedColumns(p store.Partition) int {
 	return 3
 }
 
-// send executes a conditional batch; an error leaves its outcome unknown. The driver has two pitfalls: MapExecuteBatchCAS
+// executeBatch executes a conditional batch; an error leaves its outcome unknown. The driver has two pitfalls: MapExecuteBatchCAS
 // panics when the answer has other columns than it expects, and ExecuteBatchCAS reports a scan error only from Close.
-func (s *Store) send(b *gocql.Batch, found ...any) (applied bool, err error) {
+func (s *Store) executeBatch(b *gocql.Batch, found ...any) (applied bool, err error) {
 	applied, it, err := s.session.ExecuteBatchCAS(b, found...)
 	if err != nil {
-		return false, s.session.nameHost(err)
+		return false, s.session.withHost(err)
 	}
 	if err := it.Close(); err != nil {
 		return false, err

@@ -61,7 +61,7 @@ type Config struct {
 	Log     *slog.Logger          // nil: no logging
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
-	requestTimeout time.Duration // of requests other than connecting, if longer than Timeout
+	requestTimeoutMin time.Duration // of requests other than connecting, if longer than Timeout
 }
 
 // DefaultConfig returns the settings for a cluster on this machine.
@@ -151,15 +151,15 @@ func (c *Config) contactPoints() []string {
 	return contacts
 }
 
-// cluster makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
+// driverConfig makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
 // conditional write twice and report only the second result.
-func (c *Config) cluster(keyspace string) *gocql.ClusterConfig {
+func (c *Config) driverConfig(keyspace string) *gocql.ClusterConfig {
 	cl := gocql.NewCluster(c.contactPoints()...)
 	cl.ProtoVersion = protoVersion
 	cl.Keyspace = keyspace
 	cl.Consistency = c.consistency()
 	cl.SerialConsistency = serialConsistencies[c.SerialConsistency]
-	cl.Timeout = max(c.Timeout, c.requestTimeout)
+	cl.Timeout = max(c.Timeout, c.requestTimeoutMin)
 	cl.ConnectTimeout = c.Timeout
 	cl.WriteTimeout = c.Timeout
 	cl.NumConns = connectionsPerHost

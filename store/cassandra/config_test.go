@@ -89,7 +89,7 @@ func TestWritesOverlapPlainReads(t *testing.T) {
 	} {
 		cfg := DefaultConfig()
 		cfg.SerialConsistency, cfg.Consistency = c.serial, c.given
-		cluster := cfg.cluster("")
+		cluster := cfg.driverConfig("")
 		if cluster.Consistency != c.want {
 			t.Errorf("%s with %s: writes use %v, want %v", c.serial, c.given, cluster.Consistency, c.want)
 		}

@@ -17,8 +17,8 @@ import (
 // shortTimeout is how long a new session waits for one host while others may work.
 const shortTimeout = time.Second
 
-// connection is a session of the driver, with what it has learnt about the hosts.
-type connection struct {
+// driverSession is a session of the driver, with what it has learnt about the hosts.
+type driverSession struct {
 	*gocql.Session
 
 	cfg       *Config
@@ -29,38 +29,38 @@ type connection struct {
 	askedForLogin atomic.Bool // by any host
 }
 
-// localDC is the data centre in use.
-type localDC struct {
-	name    string
-	nodes   int      // number of nodes in it
-	centres []string // all data centres, including this one
+// localDataCentre is the data centre in use.
+type localDataCentre struct {
+	name     string
+	nodes    int      // number of nodes in it
+	allNames []string // all data centres, including this one
 }
 
 // bootstrapSession connects without a keyspace, using only the contact points, and chooses the local data centre.
-func bootstrapSession(ctx context.Context, cfg *Config) (*connection, localDC, error) {
+func bootstrapSession(ctx context.Context, cfg *Config) (*driverSession, localDataCentre, error) {
 	session, err := connect(ctx, cfg, "", "")
 	if err != nil {
-		return nil, localDC{}, err
+		return nil, localDataCentre{}, err
 	}
-	dc, err := chooseDC(session.hosts.count(), cfg.DataCentre)
+	dc, err := chooseDataCentre(session.hosts.countByDataCentre(), cfg.DataCentre)
 	if err != nil {
 		session.Close()
-		return nil, localDC{}, err
+		return nil, localDataCentre{}, err
 	}
 	return session, dc, nil
 }
 
-// chooseDC returns the data centre named want, or the only one if want is empty. nodes has the size of each.
-func chooseDC(nodes map[string]int, want string) (localDC, error) {
+// chooseDataCentre returns the data centre named want, or the only one if want is empty. nodes has the size of each.
+func chooseDataCentre(nodes map[string]int, want string) (localDataCentre, error) {
 	names := slices.Sorted(maps.Keys(nodes))
-	dc := localDC{name: want, nodes: nodes[want], centres: names}
+	dc := localDataCentre{name: want, nodes: nodes[want], allNames: names}
 	switch {
 	case want != "" && nodes[want] == 0:
-		return localDC{}, fmt.Errorf("cassandra: no host in data centre %s (the cluster has %s): check --cassandra-data-centre", want, strings.Join(names, ", "))
+		return localDataCentre{}, fmt.Errorf("cassandra: no host in data centre %s (the cluster has %s): check --cassandra-data-centre", want, strings.Join(names, ", "))
 	case want != "":
 		return dc, nil
 	case len(names) != 1:
-		return localDC{}, fmt.Errorf("cassandra: the cluster has the data centres %s: name the local one with --cassandra-data-centre", strings.Join(names, ", "))
+		return localDataCentre{}, fmt.Errorf("cassandra: the cluster has the data centres %s: name the local one with --cassandra-data-centre", strings.Join(names, ", "))
 	}
 	dc.name, dc.nodes = names[0], nodes[names[0]]
 	return dc, nil
@@ -68,9 +68,9 @@ func chooseDC(nodes map[string]int, want string) (localDC, error) {
 
 // connect opens a session. The driver's own call cannot be cancelled. If ctx ends first, the session is closed in the
 // background once it opens.
-func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
+func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*driverSession, error) {
 	type opened struct {
-		session *connection
+		session *driverSession
 		err     error
 	}
 	done := make(chan opened, 1)
@@ -96,8 +96,8 @@ var errNoSession = errors.New("cassandra: cannot use any of")
 
 // openSession first gives each contact point only shortTimeout, because the driver tries them one after the other. If
 // that was too short, it tries again with the whole timeout.
-func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*connection, error) {
-	c := &connection{cfg: cfg, addresses: newAddressBook()}
+func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*driverSession, error) {
+	c := &driverSession{cfg: cfg, addresses: newAddressBook()}
 	d, err := newDialer(cfg, c.addresses)
 	if err != nil {
 		return nil, err
@@ -109,20 +109,20 @@ func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) 
 		err = c.open(d, keyspace, dataCentre)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w %s: %s", errNoSession, strings.Join(cfg.Hosts, ", "), c.explainOpen(err))
+		return nil, fmt.Errorf("%w %s: %s", errNoSession, strings.Join(cfg.Hosts, ", "), c.explainOpenError(err))
 	}
 	return c, nil
 }
 
 // open makes one attempt to create the session. Without a data centre, the session uses all hosts in turn.
-func (c *connection) open(d *dialer, keyspace, dataCentre string) (err error) {
+func (c *driverSession) open(d *dialer, keyspace, dataCentre string) (err error) {
 	order := gocql.RoundRobinHostPolicy()
 	if dataCentre != "" {
 		order = replicasFirst(dataCentre)
 	}
 	c.policy = newAvoidPolicy(order)
 	c.hosts = newHostList(c.policy, c.addresses)
-	cl := c.cfg.cluster(keyspace)
+	cl := c.cfg.driverConfig(keyspace)
 	cl.PoolConfig.HostSelectionPolicy = c.hosts
 	cl.Authenticator = loginWatcher{cl.Authenticator, &c.askedForLogin}
 	cl.HostDialer, cl.ConnectObserver = d, d
@@ -135,8 +135,8 @@ func (c *connection) open(d *dialer, keyspace, dataCentre string) (err error) {
 	return err
 }
 
-// explainOpen says why a session did not open. The driver's error has at most the last host's cause, and no address.
-func (c *connection) explainOpen(err error) string {
+// explainOpenError says why a session did not open. The driver's error has at most the last host's cause, and no address.
+func (c *driverSession) explainOpenError(err error) string {
 	causes := c.connectFailures()
 	last := c.cfg.explainConnectError(err)
 	if !slices.ContainsFunc(causes, func(cause string) bool { return strings.HasSuffix(cause, last) }) {
@@ -146,7 +146,7 @@ func (c *connection) explainOpen(err error) string {
 }
 
 // connectFailures lists the addresses that cannot be reached, each with its cause.
-func (c *connection) connectFailures() []string {
+func (c *driverSession) connectFailures() []string {
 	var causes []string
 	for address, err := range c.addresses.allFailures() {
 		cause := c.cfg.explainConnectError(err)
@@ -159,20 +159,20 @@ func (c *connection) connectFailures() []string {
 	return causes
 }
 
-// nameHost adds the host to the error of a request. If no host had a connection, it adds why.
-func (c *connection) nameHost(err error) error {
+// withHost adds the host to the error of a request. If no host had a connection, it adds why.
+func (c *driverSession) withHost(err error) error {
 	if errors.Is(err, gocql.ErrNoConnections) {
 		causes := strings.Join(c.connectFailures(), "; ")
 		return fmt.Errorf("%w: %s", err, cmp.Or(causes, "connecting to "+addressesOf(c.hosts.all())))
 	}
-	if address, found := c.policy.sourceOf(err); found {
+	if address, found := c.policy.hostThatFailedWith(err); found {
 		return fmt.Errorf("host %s: %w", address, err)
 	}
 	return err
 }
 
-// describe returns the error of a request in one line, with its host.
-func (c *connection) describe(err error) error { return oneLineError{c.nameHost(err)} }
+// withHostInOneLine returns the error of a request in one line, with its host.
+func (c *driverSession) withHostInOneLine(err error) error { return oneLineError{c.withHost(err)} }
 
 // oneLineError wraps an error, and prints it in one line.
 type oneLineError struct{ cause error }
@@ -184,7 +184,7 @@ func (e oneLineError) Unwrap() error { return e.cause }
 var connectHints = []struct{ match, hint string }{
 	{"authentication required", "give --cassandra-user and its password"},
 	{"password are incorrect", "check --cassandra-user and its password"},
-	{authReadFailed, "too few replicas of system_auth answer: start the other Cassandra nodes"},
+	{authReadFailedText, "too few replicas of system_auth answer: start the other Cassandra nodes"},
 	{"does not look like a TLS handshake", "the host does not use TLS: omit --cassandra-tls and --cassandra-ca, or enable TLS there"},
 	{"unknown authority", "the host's certificate is not signed by the authority in --cassandra-ca"},
 	{"x509: certificate is valid for", "set --cassandra-server-name to the name in the host's certificate"},

@@ -21,9 +21,9 @@ const snapshotSlots = 4
 // Unconditional writes leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
 // the later write wins, whatever its version. At worst one new snapshot is lost. The other slots are untouched.
 const (
-	blockInsert = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
-	blockSeen   = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
-	blockList   = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
+	blockInsert   = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
+	blockMarkSeen = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
+	blockList     = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
 
 	snapshotSlotList = "SELECT slot, version FROM KEYSPACE.snapshots WHERE block = ?"
 	snapshotRead     = "SELECT version, data FROM KEYSPACE.snapshots WHERE block = ? AND slot = ?"
@@ -36,7 +36,7 @@ func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 	err := s.query(ctx, blockInsert, boardID, int(b)).Exec()
 	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
 	if err != nil { // the commit is not even sent
-		s.recordCommit(ctx, err)
+		s.recordWriteOutcome(ctx, err)
 	}
 	return err
 }
@@ -44,7 +44,7 @@ func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 // markHasCommits notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
 func (s *Store) markHasCommits(ctx context.Context, b board.BlockID) {
 	start := time.Now()
-	err := s.query(ctx, blockSeen, boardID, int(b)).Exec()
+	err := s.query(ctx, blockMarkSeen, boardID, int(b)).Exec()
 	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
 }
 
@@ -87,8 +87,8 @@ type slot struct {
 	version uint64
 }
 
-// slots returns a block's slots, newest version first, the empty ones last.
-func (s *Store) slots(ctx context.Context, b board.BlockID) ([]slot, error) {
+// listSlots returns a block's slots, newest version first, the empty ones last.
+func (s *Store) listSlots(ctx context.Context, b board.BlockID) ([]slot, error) {
 	slots := make([]slot, snapshotSlots)
 	for i := range slots {
 		slots[i].index = i
@@ -114,7 +114,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if err := snap.Validate(); err != nil {
 		return err
 	}
-	slots, err := s.slots(ctx, b)
+	slots, err := s.listSlots(ctx, b)
 	if err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 
 // Snapshot implements store.Store.
 func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64) (store.Snapshot, error) {
-	slots, err := s.slots(ctx, b)
+	slots, err := s.listSlots(ctx, b)
 	if err != nil {
 		return store.Snapshot{}, err
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// probeEvery is how old the last write's result may be before Health starts a probe.
-	probeEvery = time.Second
+	// idleAfter is how old the last write's result may be before Health starts a probe.
+	idleAfter = time.Second
 	// failureGrace is how long writes must keep failing before Health reports an error.
 	failureGrace = time.Second
 	// failureLogEvery is the minimum time between two log lines about failed commits. Failures in between are counted by the metrics alone.
@@ -25,7 +25,7 @@ const (
 // seconds. So one failure proves little. Health reports an error only if a later probe also fails, with no success in
 // between.
 type health struct {
-	probing atomic.Bool
+	idleCheckRunning atomic.Bool
 
 	mu         sync.Mutex // guards what follows
 	lastMs     int64      // when the last commit ended, by the wall clock
@@ -36,9 +36,9 @@ type health struct {
 	confirmed  bool       // that probe failed too
 }
 
-// recordCommit records the outcome of a conditional write, and logs why it failed. It ignores writes that the caller
+// recordWriteOutcome records the outcome of a conditional write, and logs why it failed. It ignores writes that the caller
 // cancelled.
-func (s *Store) recordCommit(ctx context.Context, err error) {
+func (s *Store) recordWriteOutcome(ctx context.Context, err error) {
 	now := time.Now().UnixMilli()
 	s.health.record(ctx, now, err)
 	if err == nil || ctx.Err() != nil {
@@ -76,7 +76,7 @@ func (h *health) status(nowMs int64) (idle bool, streak uint64, err error) {
 		h.confirming, streak = true, h.streak
 	}
 	age := nowMs - h.lastMs
-	return age < 0 || age >= probeEvery.Milliseconds(), streak, err
+	return age < 0 || age >= idleAfter.Milliseconds(), streak, err
 }
 
 // confirm records the result of the probe for a streak. A failure within failureGrace of the first may have the same
@@ -100,53 +100,53 @@ func (h *health) markUnusable(err error) {
 }
 
 // Health implements store.Store. It returns immediately, based on the latest commits. If those are older than
-// probeEvery or have begun to fail, it starts a background probe, whose result a later call reports. Free disk space is
+// idleAfter or have begun to fail, it starts a background probe, whose result a later call reports. Free disk space is
 // not known.
 func (s *Store) Health(context.Context) store.Health {
 	idle, streak, err := s.health.status(time.Now().UnixMilli())
 	switch {
 	case streak != 0: // even if an earlier probe is running: it may be stuck on the failed node
-		s.startProbe(func(err error) { s.health.confirm(time.Now().UnixMilli(), streak, err) })
-	case idle && s.health.probing.CompareAndSwap(false, true):
-		s.startProbe(func(error) { s.health.probing.Store(false) })
+		s.startWriteCheck(func(err error) { s.health.confirm(time.Now().UnixMilli(), streak, err) })
+	case idle && s.health.idleCheckRunning.CompareAndSwap(false, true):
+		s.startWriteCheck(func(error) { s.health.idleCheckRunning.Store(false) })
 	}
 	return store.Health{Err: err, Avoided: s.session.policy.avoided()}
 }
 
-// startProbe calls done with the outcome of a probe. It waits for no other request; the driver's timeout bounds it.
-func (s *Store) startProbe(done func(error)) {
-	if err := s.begin(); err != nil {
+// startWriteCheck calls done with the outcome of a probe. It waits for no other request; the driver's timeout bounds it.
+func (s *Store) startWriteCheck(done func(error)) {
+	if err := s.beginCall(); err != nil {
 		done(err)
 		return
 	}
 	go func() {
-		defer s.end()
+		defer s.endCall()
 		avoided := len(s.session.policy.avoided())
-		err := s.probe(context.Background())
+		err := s.checkWrites(context.Background())
 		if err != nil && len(s.session.policy.avoided()) > avoided { // the probe may have gone to the faulty host
-			err = s.probe(context.Background())
+			err = s.checkWrites(context.Background())
 		}
 		done(err)
 	}()
 }
 
-// probe checks that Cassandra accepts commits, and that the board still has the expected format.
+// checkWrites checks that Cassandra accepts commits, and that the board still has the expected format.
 //
 // It sends a commit that is always refused, since no board has format -1. That needs all that a commit needs: a quorum that writes, the
 // permission to write, and disks with space. Cassandra checks the space for conditional writes only if they are batches.
-func (s *Store) probe(ctx context.Context) error {
+func (s *Store) checkWrites(ctx context.Context) error {
 	const never = -1
 	b := s.newBatch(ctx)
-	b.Query(s.cql(formatWrite), never, boardID, never)
+	b.Query(s.withKeyspace(formatWrite), never, boardID, never)
 	start := time.Now()
 	format := 0 // stays 0 if there is no board yet
-	_, err := s.send(b, nil, &format)
+	_, err := s.executeBatch(b, nil, &format)
 	s.metrics.observe(ctx, requestKind{op: opMeta}, start, err)
 	if err == nil && format != 0 && !knownFormat(format) {
 		err = s.formatError(format)
 		s.health.markUnusable(err)
 		return err
 	}
-	s.recordCommit(ctx, err)
+	s.recordWriteOutcome(ctx, err)
 	return err
 }

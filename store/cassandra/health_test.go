@@ -71,7 +71,7 @@ func TestHealthConfirmsFailures(t *testing.T) {
 	}
 	var h health
 	h.record(t.Context(), start, nil)
-	for age, want := range map[int64]bool{-1: true, 0: false, probeEvery.Milliseconds() - 1: false, probeEvery.Milliseconds(): true} {
+	for age, want := range map[int64]bool{-1: true, 0: false, idleAfter.Milliseconds() - 1: false, idleAfter.Milliseconds(): true} {
 		if idle, _, _ := h.status(start + age); idle != want {
 			t.Errorf("last result %d ms ago: idle is %t", age, idle)
 		}
@@ -84,7 +84,7 @@ func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
 		var log testlog.Buffer
 		s := &Store{log: log.Logger()}
 		for range 2500 {
-			s.recordCommit(t.Context(), gocql.ErrNoConnections)
+			s.recordWriteOutcome(t.Context(), gocql.ErrNoConnections)
 			<-time.After(time.Millisecond)
 		}
 		if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n != 3 {

@@ -34,7 +34,7 @@ func (c *hostClocks) check(hostID string, sent, hostTime, answered time.Time) er
 		return nil
 	}
 	for otherID, agreedAt := range c.agreedAt {
-		if otherID != hostID && answered.Sub(agreedAt) <= hostProbeMax {
+		if otherID != hostID && answered.Sub(agreedAt) <= probeTimeout {
 			return fmt.Errorf("%w by %v", errWrongClock, off.Round(time.Second))
 		}
 	}

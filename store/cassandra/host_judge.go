@@ -37,25 +37,25 @@ const (
 
 // hostRecord is what probes and requests have shown about one host.
 type hostRecord struct {
-	probingSince time.Time     // zero if no probe is running
-	took         time.Duration // by the last probe that has ended
-	err          error         // of that probe
-	proven       bool          // some probe has succeeded
-	slowAt       []time.Time   // when probes were found slow, within slowWindow
+	probingSince  time.Time     // zero if no probe is running
+	lastProbeTook time.Duration // by the last probe that has ended
+	lastProbeErr  error         // of that probe
+	everPassed    bool          // some probe has succeeded
+	slowAt        []time.Time   // when probes were found slow, within slowWindow
 
 	cause    string    // why the host is suspected; empty if it is not
 	blamedAt time.Time // the start of its probation
 }
 
 // works reports whether the host's last probe succeeded.
-func (r *hostRecord) works() bool { return r.proven && r.err == nil }
+func (r *hostRecord) works() bool { return r.everPassed && r.lastProbeErr == nil }
 
 // latency is the duration of the last probe, or of the running probe if that is already longer.
 func (r *hostRecord) latency(now time.Time) time.Duration {
 	if r.probingSince.IsZero() {
-		return r.took
+		return r.lastProbeTook
 	}
-	return max(r.took, now.Sub(r.probingSince))
+	return max(r.lastProbeTook, now.Sub(r.probingSince))
 }
 
 func (r *hostRecord) blame(now time.Time, cause string) { r.cause, r.blamedAt = cause, now }
@@ -95,10 +95,10 @@ func (j hostJudge) probeEnded(now time.Time, host *gocql.HostInfo, err error) {
 	if r == nil || r.probingSince.IsZero() {
 		return
 	}
-	r.took, r.err = now.Sub(r.probingSince), err
+	r.lastProbeTook, r.lastProbeErr = now.Sub(r.probingSince), err
 	r.probingSince = time.Time{}
 	if err == nil {
-		r.proven = true
+		r.everPassed = true
 	} else if !probeTimedOut(err) {
 		r.blame(now, causeOf(err))
 	}
@@ -126,7 +126,7 @@ func (j hostJudge) review(now time.Time) {
 	for _, r := range j {
 		j.compare(now, r)
 	}
-	needed := !j.anyGood() // a host on probation is better than none
+	needed := !j.anyHealthy() // a host on probation is better than none
 	for _, r := range j {
 		answered := r.works() && r.probingSince.IsZero()
 		if answered && (needed || now.Sub(r.blamedAt) >= probation) {
@@ -142,9 +142,9 @@ func (j hostJudge) compare(now time.Time, r *hostRecord) {
 		return
 	}
 	latency := r.latency(now)
-	if r.err != nil {
+	if r.lastProbeErr != nil {
 		if r.cause != "" || muchSlower(latency, fastest) {
-			r.blame(now, causeOf(r.err))
+			r.blame(now, causeOf(r.lastProbeErr))
 		}
 		return
 	}
@@ -156,7 +156,7 @@ func (j hostJudge) compare(now time.Time, r *hostRecord) {
 	if r.cause == "" && latency < stalledAfter && len(r.slowAt) < slowProbesMax {
 		return
 	}
-	if muchSlower(r.took, typical) {
+	if muchSlower(r.lastProbeTook, typical) {
 		r.blame(now, causeSlow)
 	} else { // the running probe will tell more
 		r.blame(now, cmp.Or(r.cause, causeSilent))
@@ -180,8 +180,8 @@ func (j hostJudge) othersLatency(now time.Time, except *hostRecord) (fastest, ty
 
 func muchSlower(latency, than time.Duration) bool { return latency > slowFactor*than+slowMargin }
 
-// anyGood reports whether some host works and is not suspected. If none does, no host is avoided.
-func (j hostJudge) anyGood() bool {
+// anyHealthy reports whether some host works and is not suspected. If none does, no host is avoided.
+func (j hostJudge) anyHealthy() bool {
 	for _, r := range j {
 		if r.works() && r.cause == "" {
 			return true
@@ -193,12 +193,12 @@ func (j hostJudge) anyGood() bool {
 // comesLast reports whether requests should go to other hosts. A new host has to pass a probe first.
 func (j hostJudge) comesLast(host *gocql.HostInfo) bool {
 	r := j[host]
-	return (r == nil || !r.proven || r.cause != "") && j.anyGood()
+	return (r == nil || !r.everPassed || r.cause != "") && j.anyHealthy()
 }
 
 // cause returns why a host is avoided, or "" if it is not.
 func (j hostJudge) cause(host *gocql.HostInfo) string {
-	if r := j[host]; r != nil && j.anyGood() {
+	if r := j[host]; r != nil && j.anyHealthy() {
 		return r.cause
 	}
 	return ""

@@ -23,7 +23,7 @@ type hostList struct {
 
 	addresses *addressBook
 
-	changing sync.Mutex               // orders changes of the wrapped policy, which may do I/O; guards removed
+	changeMu sync.Mutex               // orders changes of the wrapped policy, which may do I/O; guards removed
 	removed  map[*gocql.HostInfo]bool // the driver adds a host after dialling it, even if it was removed meanwhile
 
 	mu        sync.Mutex                 // guards what follows
@@ -43,8 +43,8 @@ func newHostList(p gocql.HostSelectionPolicy, addresses *addressBook) *hostList 
 
 // AddHost implements gocql.HostStateNotifier.
 func (l *hostList) AddHost(host *gocql.HostInfo) {
-	l.changing.Lock()
-	defer l.changing.Unlock()
+	l.changeMu.Lock()
+	defer l.changeMu.Unlock()
 	if l.removed[host] {
 		return
 	}
@@ -56,8 +56,8 @@ func (l *hostList) AddHost(host *gocql.HostInfo) {
 
 // RemoveHost implements gocql.HostStateNotifier.
 func (l *hostList) RemoveHost(host *gocql.HostInfo) {
-	l.changing.Lock()
-	defer l.changing.Unlock()
+	l.changeMu.Lock()
+	defer l.changeMu.Unlock()
 	l.removed[host] = true
 	l.mu.Lock()
 	delete(l.hosts, host.HostID())
@@ -85,7 +85,7 @@ func (l *hostList) HostUp(host *gocql.HostInfo) {
 func (l *hostList) Ready() bool {
 	deadline := time.Now().Add(shortTimeout)
 	for {
-		connected, connecting := l.progress()
+		connected, connecting := l.countConnections()
 		if connecting == 0 || time.Now().After(deadline) {
 			return connected > 0
 		}
@@ -93,7 +93,7 @@ func (l *hostList) Ready() bool {
 	}
 }
 
-func (l *hostList) progress() (connected, connecting int) {
+func (l *hostList) countConnections() (connected, connecting int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id, host := range l.hosts {
@@ -113,8 +113,8 @@ func (l *hostList) all() []*gocql.HostInfo {
 	return slices.Collect(maps.Values(l.hosts))
 }
 
-// count returns the number of hosts of each data centre.
-func (l *hostList) count() map[string]int {
+// countByDataCentre returns the number of hosts of each data centre.
+func (l *hostList) countByDataCentre() map[string]int {
 	nodes := map[string]int{}
 	for _, host := range l.all() {
 		nodes[host.DataCenter()]++

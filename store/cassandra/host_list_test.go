@@ -31,8 +31,8 @@ func TestHostListFollowsAReplacement(t *testing.T) {
 	list.AddHost(successor) // as the driver does when it reconnects
 	list.RemoveHost(old)
 	list.AddHost(old) // a late attempt to connect has ended
-	if got := pickedIDs(list.Pick(&gocql.Query{})); got != "b" || list.count()[""] != 1 {
-		t.Errorf("picked %q of %v, want only b", got, list.count())
+	if got := pickedIDs(list.Pick(&gocql.Query{})); got != "b" || list.countByDataCentre()[""] != 1 {
+		t.Errorf("picked %q of %v, want only b", got, list.countByDataCentre())
 	}
 }
 

@@ -39,7 +39,7 @@ func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	return func() gocql.SelectedHost {
 		for host := next(); host != nil; host = next() {
 			if !a.comesLast(host.Info()) {
-				return markedHost{host, a}
+				return reportingHost{host, a}
 			}
 			last = append(last, host)
 		}
@@ -48,7 +48,7 @@ func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 		}
 		host := last[0]
 		last = last[1:]
-		return markedHost{host, a}
+		return reportingHost{host, a}
 	}
 }
 
@@ -82,7 +82,7 @@ func (a *avoidPolicy) verdict(host *gocql.HostInfo) (cause string, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if r := a.judge[host]; r != nil {
-		err = r.err
+		err = r.lastProbeErr
 	}
 	return a.judge.cause(host), err
 }
@@ -111,9 +111,9 @@ func (a *avoidPolicy) requestFailed(host *gocql.HostInfo, err error) {
 	}
 }
 
-// sourceOf returns the address of the host that last failed with err. It compares messages, because some of the
+// hostThatFailedWith returns the address of the host that last failed with err. It compares messages, because some of the
 // driver's errors are not comparable.
-func (a *avoidPolicy) sourceOf(err error) (address string, found bool) {
+func (a *avoidPolicy) hostThatFailedWith(err error) (address string, found bool) {
 	message := err.Error()
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -125,14 +125,14 @@ func (a *avoidPolicy) sourceOf(err error) (address string, found bool) {
 	return "", false
 }
 
-// markedHost reports errors to its policy.
-type markedHost struct {
+// reportingHost reports errors to its policy.
+type reportingHost struct {
 	gocql.SelectedHost
 	policy *avoidPolicy
 }
 
 // Mark implements gocql.SelectedHost. The driver passes nil if the caller's context has ended.
-func (h markedHost) Mark(err error) {
+func (h reportingHost) Mark(err error) {
 	h.SelectedHost.Mark(err)
 	if err != nil {
 		h.policy.requestFailed(h.Info(), err)

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// Rounds of probes are roundMin apart, plus a random part of roundJitter. A fixed period could keep missing the
+	// Rounds of probes are roundPauseMin apart, plus a random part of roundPauseJitter. A fixed period could keep missing the
 	// pauses of a host that stalls periodically.
-	roundMin    = 800 * time.Millisecond
-	roundJitter = 400 * time.Millisecond
-	// hostProbeMax bounds a probe. It outlasts Cassandra's own timeout, which tells a cut-off host from a silent one.
-	hostProbeMax = TimeoutDefault
+	roundPauseMin    = 800 * time.Millisecond
+	roundPauseJitter = 400 * time.Millisecond
+	// probeTimeout bounds a probe. It outlasts Cassandra's own timeout, which tells a cut-off host from a silent one.
+	probeTimeout = TimeoutDefault
 )
 
 // hostProber probes all hosts in the background, so that no player's request has to find out whether a host works.
@@ -61,7 +61,7 @@ func (p *hostProber) stop() {
 func (p *hostProber) run(ctx context.Context) {
 	for {
 		select {
-		case <-time.After(roundMin + rand.N(roundJitter)):
+		case <-time.After(roundPauseMin + rand.N(roundPauseJitter)):
 			p.round(ctx)
 		case <-ctx.Done():
 			return
@@ -77,7 +77,7 @@ func (p *hostProber) round(ctx context.Context) <-chan error {
 	results := make(chan error, len(due))
 	for _, host := range due {
 		p.running.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, hostProbeMax)
+			ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 			defer cancel()
 			err := p.probe(ctx, host)
 			p.policy.probeEnded(host, err)
@@ -109,8 +109,8 @@ func (p *hostProber) logChanges(hosts []*gocql.HostInfo) {
 	p.logged = logged
 }
 
-// hostProbe counts, so that the answer has the host's time although no row matches.
-const hostProbe = "SELECT count(*), currentTimestamp() FROM KEYSPACE.board WHERE id = ?"
+// hostProbeRead counts, so that the answer has the host's time although no row matches.
+const hostProbeRead = "SELECT count(*), currentTimestamp() FROM KEYSPACE.board WHERE id = ?"
 
 // probeHost makes a serial read through one host. Like a commit, that needs the fastest quorum of replicas and their
 // commit logs. A plain read asks only some replicas, so a frozen replica would make a healthy host look slow.
@@ -121,7 +121,7 @@ func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	var rows int64
 	var hostTime time.Time
 	sent := time.Now()
-	err := s.readSerial(onHost(ctx, host), hostProbe, key).Scan(&rows, &hostTime)
+	err := s.serialQuery(onHost(ctx, host), hostProbeRead, key).Scan(&rows, &hostTime)
 	s.metrics.purposes.WithLabelValues(purposeHealth, opProbeHost).Inc()
 	if err == nil {
 		return s.clocks.check(host.HostID(), sent, hostTime, time.Now())

@@ -229,7 +229,7 @@ func TestOnlySomeErrorsPointAtTheHost(t *testing.T) {
 			if got := pickedIDs(r.policy.Pick(nil)); got != want {
 				t.Errorf("order after %v: got %s, want %s", err, got, want)
 			}
-			named := (&connection{policy: r.policy}).nameHost(err)
+			named := (&driverSession{policy: r.policy}).withHost(err)
 			if !strings.Contains(named.Error(), "host 127.0.0.1:") {
 				t.Errorf("%q does not name the host", named)
 			}

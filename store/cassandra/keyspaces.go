@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	boardTables = "SELECT keyspace_name FROM system_schema.columns " +
+	boardKeyspaceList = "SELECT keyspace_name FROM system_schema.columns " +
 		"WHERE table_name = 'board' AND column_name = 'created_at_ms' ALLOW FILTERING"
-	boardIdentity = "SELECT epoch, created_at_ms FROM KEYSPACE.board WHERE id = ?"
+	boardIdentityRead = "SELECT epoch, created_at_ms FROM KEYSPACE.board WHERE id = ?"
 )
 
 // OtherBoard describes the board in another keyspace of the same Cassandra.
@@ -29,7 +29,7 @@ type OtherBoard struct {
 func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) {
 	var keyspaces []string
 	err := s.request(ctx, requestKind{op: opMeta}, "list the keyspaces", func() error {
-		rows := s.query(ctx, boardTables).Consistency(gocql.One).Iter()
+		rows := s.query(ctx, boardKeyspaceList).Consistency(gocql.One).Iter()
 		for name := ""; rows.Scan(&name); {
 			if name != s.keyspace && keyspaceName.MatchString(name) {
 				keyspaces = append(keyspaces, name)
@@ -52,7 +52,7 @@ func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) 
 func (s *Store) readOtherBoard(ctx context.Context, keyspace string) OtherBoard {
 	b := OtherBoard{Keyspace: keyspace}
 	var epoch int64
-	stmt := strings.Replace(boardIdentity, "KEYSPACE", keyspace, 1)
+	stmt := strings.Replace(boardIdentityRead, "KEYSPACE", keyspace, 1)
 	b.Err = s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
 		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs)
 	})

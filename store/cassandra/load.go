@@ -81,7 +81,7 @@ func (s *Store) Load(ctx context.Context, part *store.Part) error {
 			err = s.registerBlock(ctx, board.BlockID(p.Index))
 		}
 		if err == nil {
-			applied, err = s.send(s.partBatch(ctx, part), make([]any, notAppliedColumns(p))...)
+			applied, err = s.executeBatch(s.partBatch(ctx, part), make([]any, notAppliedColumns(p))...)
 		}
 		return err
 	})
@@ -106,7 +106,7 @@ func (s *Store) partBatch(ctx context.Context, part *store.Part) *gocql.Batch {
 		if p.IsJournal() {
 			previous = part.Head.Version - uint64(len(rows))
 		}
-		return s.batch(ctx, &store.Commit{Partition: p, Head: part.Head, Rows: rows}, previous)
+		return s.commitBatch(ctx, &store.Commit{Partition: p, Head: part.Head, Rows: rows}, previous)
 	}
 	b := s.newBatch(ctx)
 	for i, row := range rows {
@@ -117,7 +117,7 @@ func (s *Store) partBatch(ctx context.Context, part *store.Part) *gocql.Batch {
 		case isLast:
 			stmt = shardRowLoad
 		}
-		b.Query(s.cql(stmt), notNull(row.Value), int(p.Index), row.Key)
+		b.Query(s.withKeyspace(stmt), notNull(row.Value), int(p.Index), row.Key)
 	}
 	return b
 }

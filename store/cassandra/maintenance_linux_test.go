@@ -115,7 +115,7 @@ func (b *maintainedBoard) whileWriting(name string, step func() error) {
 // raiseReplication goes from one copy to three. The next step kills a node, so the new copies must be complete.
 func (b *maintainedBoard) raiseReplication() {
 	ctx, cfg := b.Context(), b.cfg
-	cfg.requestTimeout = schemaTimeout
+	cfg.requestTimeoutMin = schemaTimeout
 	b.must(b.onEachNode(ctx, "repair", "--paxos-only", "placed"))
 	connection, dc, err := bootstrapSession(ctx, &cfg)
 	b.must(err)
@@ -132,7 +132,7 @@ func (b *maintainedBoard) raiseReplication() {
 // restore loads a snapshot into a new keyspace, and opens it.
 func (b *maintainedBoard) restore(snapshot, keyspace string) {
 	ctx, cfg := b.Context(), b.cfg
-	cfg.requestTimeout = schemaTimeout
+	cfg.requestTimeoutMin = schemaTimeout
 	connection, _, err := bootstrapSession(ctx, &cfg)
 	b.must(err)
 	defer connection.Close()

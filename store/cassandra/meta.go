@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	boardRead   = "SELECT format, epoch, shards, data_centre, created_at_ms FROM KEYSPACE.board WHERE id = ?"
-	boardInsert = "INSERT INTO KEYSPACE.board (id, format, epoch, shards, data_centre, created_at_ms, serial_consistency) VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
-	formatWrite = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
-	serialRead  = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
-	serialWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? WHERE id = ? IF format = ? AND serial_consistency = null"
+	boardRead              = "SELECT format, epoch, shards, data_centre, created_at_ms FROM KEYSPACE.board WHERE id = ?"
+	boardInsert            = "INSERT INTO KEYSPACE.board (id, format, epoch, shards, data_centre, created_at_ms, serial_consistency) VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
+	formatWrite            = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
+	serialConsistencyRead  = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
+	serialConsistencyWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? WHERE id = ? IF format = ? AND serial_consistency = null"
 )
 
 // Meta implements store.Store. A board in another format gives an error that wraps store.ErrFormat.
@@ -37,7 +37,7 @@ func (s *Store) readMeta(ctx context.Context) (store.Meta, error) {
 	var m store.Meta
 	var epoch int64
 	err := s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
-		return s.readSerial(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
+		return s.serialQuery(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
 	})
 	m.Epoch = uint64(epoch)
 	return m, err
@@ -56,18 +56,18 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if m.DataCentre != s.dataCentre {
 		return fmt.Errorf("cassandra: create the board in data centre %s from %s: %w", m.DataCentre, s.dataCentre, store.ErrInvalid)
 	}
-	if err := s.begin(); err != nil {
+	if err := s.beginCall(); err != nil {
 		return err
 	}
-	defer s.end()
-	if err := s.writes.acquire(ctx); err != nil {
+	defer s.endCall()
+	if err := s.writeLimit.acquire(ctx); err != nil {
 		return fmt.Errorf("cassandra: create the board: %w", err)
 	}
-	defer s.writes.release()
+	defer s.writeLimit.release()
 	start := time.Now()
 	applied, err := s.insertBoard(ctx, m)
 	s.metrics.observeCAS(ctx, requestKind{op: opCreate}, start, applied, err)
-	s.recordCommit(ctx, err)
+	s.recordWriteOutcome(ctx, err)
 	if err == nil && applied {
 		return nil
 	}

@@ -21,13 +21,13 @@ func TestExcludeOldReleases(t *testing.T) {
 		}
 	}
 	var stored int
-	if err := s.readSerial(t.Context(), "SELECT format FROM KEYSPACE.board WHERE id = ?", boardID).Scan(&stored); err != nil || stored == store.FormatVersion {
+	if err := s.serialQuery(t.Context(), "SELECT format FROM KEYSPACE.board WHERE id = ?", boardID).Scan(&stored); err != nil || stored == store.FormatVersion {
 		t.Errorf("the keyspace has format %d: %v", stored, err)
 	}
 	if meta, err := mustOpen(t, cfg).Meta(t.Context()); err != nil || meta.Format != store.FormatVersion {
 		t.Errorf("got %+v, %v", meta, err)
 	}
-	if err := s.probe(t.Context()); err != nil {
+	if err := s.checkWrites(t.Context()); err != nil {
 		t.Error(err)
 	}
 }

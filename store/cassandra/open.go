@@ -46,16 +46,16 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// prepareTries is how often Open tries to prepare a statement, each time on a random host.
-const prepareTries = 3
+// prepareTriesMax is how often Open tries to prepare a statement, each time on a random host.
+const prepareTriesMax = 3
 
 // preparedAtOpen lists the statements that a running board uses.
 var preparedAtOpen = []string{
-	shardHead, shardFirst, shardUpdate, shardRowWrite, shardRow, shardPage, claimInsert, claimUpdate,
-	journalHead, journalFirst, journalUpdate, journalRowWrite, journalPage,
-	blockInsert, blockSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
-	boardRead, formatWrite, serialRead,
-	rosterWrite, rosterRead, hostProbe,
+	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead, claimInsert, claimUpdate,
+	journalHeadRead, journalHeadCreate, journalHeadUpdate, journalRowWrite, journalPageRead,
+	blockInsert, blockMarkSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
+	boardRead, formatWrite, serialConsistencyRead,
+	rosterWrite, rosterRead, hostProbeRead,
 }
 
 // prepare makes the driver look up the statements' partition keys. It would do so on first use, but on any host, even
@@ -70,7 +70,7 @@ func (s *Store) prepare(ctx context.Context) error {
 	for _, err := range errs {
 		if err != nil {
 			hosts := addressesOf(s.session.hosts.all()) // the driver does not say which one it has asked
-			return fmt.Errorf("cassandra: prepare the statements on one of %s: %w", hosts, s.session.describe(err))
+			return fmt.Errorf("cassandra: prepare the statements on one of %s: %w", hosts, s.session.withHostInOneLine(err))
 		}
 	}
 	return nil
@@ -78,7 +78,7 @@ func (s *Store) prepare(ctx context.Context) error {
 
 func (s *Store) prepareStatement(ctx context.Context, stmt string) (err error) {
 	q := s.query(ctx, stmt, make([]any, strings.Count(stmt, "?"))...)
-	for range prepareTries {
+	for range prepareTriesMax {
 		if _, err = q.GetRoutingKey(); err == nil {
 			break
 		}
@@ -108,12 +108,12 @@ func (s *Store) checkBoard(ctx context.Context) error {
 func (s *Store) checkSerial(ctx context.Context) error {
 	var found *string
 	err := s.request(ctx, requestKind{op: opMeta}, "read the board's serial consistency", func() error {
-		return s.readSerial(ctx, serialRead, boardID).Scan(&found)
+		return s.serialQuery(ctx, serialConsistencyRead, boardID).Scan(&found)
 	})
 	if err == nil && found == nil {
 		err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
 			var format int
-			_, err := s.query(ctx, serialWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
+			_, err := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
 			return err
 		})
 	}

@@ -45,7 +45,7 @@ func TestOpenErrors(t *testing.T) {
 		t.Fatalf("meta: got %v, want ErrNotFound: Open creates no board", err)
 	}
 	for version, advice := range map[int]string{schemaVersion - 1: "the version of placed that created them", schemaVersion + 1: "a newer placed"} {
-		mustExec(t, session, fmt.Sprintf("ALTER TABLE board WITH comment = '"+schemaComment+"'", version))
+		mustExec(t, session, fmt.Sprintf("ALTER TABLE board WITH comment = '"+schemaCommentFormat+"'", version))
 		wantOpenError(t, cfg, fmt.Sprintf("schema %d", version), fmt.Sprintf("knows %d", schemaVersion), advice)
 	}
 	mustExec(t, session, "ALTER TABLE board WITH comment = ''") // like a table created by hand

@@ -14,35 +14,35 @@ import (
 // Page sizes, in rows. The driver's own paging is not used: a page is a query of its own, so that nothing is held while
 // the caller works on it.
 const (
-	journalPageRows  = 256 // at most 8 MiB, by store.CommitRowBytesMax
-	journalFirstRows = 16  // of the first page of Journal, because many callers stop early
-	shardPageRows    = 256 // at most 8 MiB, with the largest jobs
+	journalPageRows      = 256 // at most 8 MiB, by store.CommitRowBytesMax
+	journalFirstPageRows = 16  // of the first page of Journal, because many callers stop early
+	shardPageRows        = 256 // at most 8 MiB, with the largest jobs
 )
 
 const (
-	shardRow    = "SELECT value FROM KEYSPACE.shards WHERE shard = ? AND key = ?"
-	shardRows   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key IN ?"
-	shardPage   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key > ? LIMIT ?"
-	journalPage = "SELECT version, value FROM KEYSPACE.journals WHERE journal = ? AND bucket = ? AND version >= ? AND version <= ?"
+	shardRowRead    = "SELECT value FROM KEYSPACE.shards WHERE shard = ? AND key = ?"
+	shardRowsRead   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key IN ?"
+	shardPageRead   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key > ? LIMIT ?"
+	journalPageRead = "SELECT version, value FROM KEYSPACE.journals WHERE journal = ? AND bucket = ? AND version >= ? AND version <= ?"
 )
 
 // Row implements store.Store.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	return s.row(ctx, gocql.Consistency(s.serial), p, key)
+	return s.readRow(ctx, gocql.Consistency(s.serial), p, key)
 }
 
 // ConfirmedRow implements store.ConfirmedReader.
 func (s *Store) ConfirmedRow(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	return s.row(ctx, s.quorum(), p, key)
+	return s.readRow(ctx, s.quorum(), p, key)
 }
 
-func (s *Store) row(ctx context.Context, level gocql.Consistency, p store.Partition, key string) ([]byte, error) {
+func (s *Store) readRow(ctx context.Context, level gocql.Consistency, p store.Partition, key string) ([]byte, error) {
 	if !p.Valid() || p.IsJournal() {
 		return nil, fmt.Errorf("cassandra: row of %s: %w", p, store.ErrInvalid)
 	}
 	var value []byte
 	err := s.request(ctx, requestKind{opRow, p.Class}, "row of "+p.String(), func() error {
-		return s.query(ctx, shardRow, int(p.Index), key).Consistency(level).Scan(&value)
+		return s.query(ctx, shardRowRead, int(p.Index), key).Consistency(level).Scan(&value)
 	})
 	return value, err
 }
@@ -54,7 +54,7 @@ func (s *Store) ConfirmedRows(ctx context.Context, p store.Partition, keys []str
 	}
 	values := map[string][]byte{}
 	err := s.request(ctx, requestKind{opRow, p.Class}, "rows of "+p.String(), func() error {
-		it := s.query(ctx, shardRows, int(p.Index), keys).Consistency(s.quorum()).Iter()
+		it := s.query(ctx, shardRowsRead, int(p.Index), keys).Consistency(s.quorum()).Iter()
 		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
 			values[r.Key] = r.Value
 		}
@@ -71,7 +71,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 			return
 		}
 		for after := after; ; {
-			page, err := s.shardPage(ctx, p, after)
+			page, err := s.readShardPage(ctx, p, after)
 			if err != nil {
 				yield(store.Row{}, err)
 				return
@@ -89,9 +89,9 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 	}
 }
 
-func (s *Store) shardPage(ctx context.Context, p store.Partition, after string) (page []store.Row, err error) {
+func (s *Store) readShardPage(ctx context.Context, p store.Partition, after string) (page []store.Row, err error) {
 	err = s.request(ctx, requestKind{opRows, p.Class}, "rows of "+p.String(), func() error {
-		it := s.readSerial(ctx, shardPage, int(p.Index), after, shardPageRows).Iter()
+		it := s.serialQuery(ctx, shardPageRead, int(p.Index), after, shardPageRows).Iter()
 		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
 			page = append(page, r)
 		}
@@ -112,7 +112,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 			yield(store.JournalEntry{}, err)
 			return
 		}
-		s.entries(ctx, p, from, head.Version, journalFirstRows)(yield)
+		s.entries(ctx, p, from, head.Version, journalFirstPageRows)(yield)
 	}
 }
 
@@ -146,7 +146,7 @@ func (s *Store) JournalRange(ctx context.Context, p store.Partition, from, last 
 func (s *Store) entries(ctx context.Context, p store.Partition, from, last, pageRows uint64) iter.Seq2[store.JournalEntry, error] {
 	return func(yield func(store.JournalEntry, error) bool) {
 		for next, rows := max(from, 1), pageRows; next <= last; rows = journalPageRows {
-			page, err := s.journalPage(ctx, p, next, min(last, s.bucketEnd(s.bucket(next)), next+rows-1))
+			page, err := s.readJournalPage(ctx, p, next, min(last, s.bucketEnd(s.bucketOf(next)), next+rows-1))
 			if err != nil {
 				yield(store.JournalEntry{}, err)
 				return
@@ -164,11 +164,11 @@ func (s *Store) entries(ctx context.Context, p store.Partition, from, last, page
 	}
 }
 
-// journalPage reads entries of one bucket from first on, up to last at most. It returns none only if the journal ends before first.
+// readJournalPage reads entries of one bucket from first on, up to last at most. It returns none only if the journal ends before first.
 //
 // Cassandra writes a row only after Paxos has decided its commit, and an entry never changes. So every entry that a plain read finds
 // is right. But a plain read can miss a commit that was interrupted, so only a serial read can show that an entry does not exist.
-func (s *Store) journalPage(ctx context.Context, p store.Partition, first, last uint64) ([]store.JournalEntry, error) {
+func (s *Store) readJournalPage(ctx context.Context, p store.Partition, first, last uint64) ([]store.JournalEntry, error) {
 	page, err := s.readEntries(ctx, s.quorum(), p, first, last)
 	if len(page) > 0 || err != nil {
 		return page, err
@@ -186,7 +186,7 @@ func (s *Store) journalPage(ctx context.Context, p store.Partition, first, last 
 func (s *Store) readEntries(ctx context.Context, level gocql.Consistency, p store.Partition, first, last uint64) ([]store.JournalEntry, error) {
 	var page []store.JournalEntry
 	err := s.request(ctx, requestKind{opJournal, p.Class}, "journal of "+p.String(), func() error {
-		query := s.query(ctx, journalPage, p.String(), s.bucket(first), int64(first), int64(last))
+		query := s.query(ctx, journalPageRead, p.String(), s.bucketOf(first), int64(first), int64(last))
 		it := query.Consistency(level).PageSize(journalPageRows + 1).Iter() // a full page would make the driver ask for another
 		for e := (store.JournalEntry{}); it.Scan(&e.Version, &e.Value) && e.Version == first+uint64(len(page)); e.Value = nil {
 			page = append(page, e)

@@ -66,7 +66,7 @@ func TestRowsAreReadWhileScansWait(t *testing.T) {
 	t.Parallel()
 	s := mustOpen(t, freshSchema(t))
 	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
-	for _, limit := range []semaphore{s.scans, s.reads} {
+	for _, limit := range []semaphore{s.scanLimit, s.otherLimit} {
 		for range cap(limit) {
 			limit <- struct{}{}
 		}

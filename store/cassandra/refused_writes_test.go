@@ -120,7 +120,7 @@ func TestPeriodicSyncWarning(t *testing.T) {
 	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'NetworkTopologyStrategy', '"+testDC+"': 3}")
 	var log testlog.Buffer
 	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
-	if err := checkReplication(t.Context(), &connection{Session: session}, &cfg, localDC{name: testDC, nodes: 3, centres: []string{testDC}}); err != nil {
+	if err := checkReplication(t.Context(), &driverSession{Session: session}, &cfg, localDataCentre{name: testDC, nodes: 3, allNames: []string{testDC}}); err != nil {
 		t.Fatal(err)
 	}
 	if logged := log.String(); strings.Contains(logged, "copies") || !strings.Contains(logged, "commitlog_sync") {

@@ -45,7 +45,7 @@ func parseReplication(text string) (copies map[string]int, err error) {
 
 // replicationClause returns the replication map for CREATE KEYSPACE. It always uses NetworkTopologyStrategy, so that
 // data centres can be added later.
-func replicationClause(text string, dc localDC) (string, error) {
+func replicationClause(text string, dc localDataCentre) (string, error) {
 	copies, err := parseReplication(text)
 	if err != nil {
 		return "", fmt.Errorf("cassandra: %w", err)
@@ -59,8 +59,8 @@ func replicationClause(text string, dc localDC) (string, error) {
 	var clause strings.Builder
 	clause.WriteString("{'class': 'NetworkTopologyStrategy'")
 	for _, name := range slices.Sorted(maps.Keys(copies)) {
-		if !slices.Contains(dc.centres, name) {
-			return "", fmt.Errorf("cassandra: replication: no host in data centre %s (the cluster has %s)", name, strings.Join(dc.centres, ", "))
+		if !slices.Contains(dc.allNames, name) {
+			return "", fmt.Errorf("cassandra: replication: no host in data centre %s (the cluster has %s)", name, strings.Join(dc.allNames, ", "))
 		}
 		fmt.Fprintf(&clause, ", '%s': %d", strings.ReplaceAll(name, "'", "''"), copies[name])
 	}
@@ -69,12 +69,12 @@ func replicationClause(text string, dc localDC) (string, error) {
 
 // checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered. It warns if the
 // keyspace could lose accepted placements (I2).
-func checkReplication(ctx context.Context, session *connection, cfg *Config, dc localDC) error {
+func checkReplication(ctx context.Context, session *driverSession, cfg *Config, dc localDataCentre) error {
 	var replication map[string]string
 	err := session.Query("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", cfg.Keyspace).
 		WithContext(ctx).Consistency(gocql.One).Scan(&replication)
 	if err != nil {
-		return fmt.Errorf("cassandra: read the replication of keyspace %s: %w", cfg.Keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: read the replication of keyspace %s: %w", cfg.Keyspace, session.withHostInOneLine(err))
 	}
 	copies, err := localReplicas(replication, dc)
 	if err != nil {
@@ -95,16 +95,16 @@ func checkReplication(ctx context.Context, session *connection, cfg *Config, dc 
 }
 
 // localReplicas is the number of copies that the local data centre keeps.
-func localReplicas(replication map[string]string, dc localDC) (int, error) {
+func localReplicas(replication map[string]string, dc localDataCentre) (int, error) {
 	class := replication["class"]
 	class = class[strings.LastIndexByte(class, '.')+1:]
 	number := replication[dc.name]
 	switch class {
 	case "NetworkTopologyStrategy":
 	case "SimpleStrategy":
-		if len(dc.centres) > 1 {
+		if len(dc.allNames) > 1 {
 			return 0, fmt.Errorf("has the SimpleStrategy over the data centres %s, which orders nothing within one of them: use NetworkTopologyStrategy",
-				strings.Join(dc.centres, ", "))
+				strings.Join(dc.allNames, ", "))
 		}
 		number = replication["replication_factor"]
 	default:
@@ -128,12 +128,12 @@ func localReplicas(replication map[string]string, dc localDC) (int, error) {
 // warnIfPeriodicSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
 // and proposals of conditional writes go through the same log, so replicas that lose power together can forget a commit
 // that they agreed on. It also warns if it cannot read the setting, which takes a grant of its own.
-func warnIfPeriodicSync(ctx context.Context, session *connection, log *slog.Logger) {
+func warnIfPeriodicSync(ctx context.Context, session *driverSession, log *slog.Logger) {
 	var sync string
 	err := session.Query("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'").WithContext(ctx).Consistency(gocql.One).Scan(&sync)
 	if err != nil {
 		log.Warn("cannot check that Cassandra syncs its disk before it answers: make sure that commitlog_sync is batch or group, "+
-			"or grant this user SELECT on system_views.settings", "error", session.describe(err))
+			"or grant this user SELECT on system_views.settings", "error", session.withHostInOneLine(err))
 	} else if sync == "periodic" {
 		log.Warn("Cassandra answers before its disk has the data, so accepted placements can be lost when machines lose power together: " +
 			"set commitlog_sync to batch or group, see docs/cluster.md")

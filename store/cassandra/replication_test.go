@@ -18,12 +18,12 @@ func TestDataCentres(t *testing.T) {
 		{two, "", "", "east, west: name the local one with --cassandra-data-centre"},
 		{two, "north", "", "no host in data centre north (the cluster has east, west)"},
 	} {
-		dc, err := chooseDC(c.nodes, c.flag)
+		dc, err := chooseDataCentre(c.nodes, c.flag)
 		if dc.name != c.want || (err == nil) != (c.wantText == "") || err != nil && !strings.Contains(err.Error(), c.wantText) {
 			t.Errorf("%v, local %q: got %+v, %v, want %q, error %q", c.nodes, c.flag, dc, err, c.want, c.wantText)
 		}
 	}
-	east := localDC{name: "east", nodes: 3, centres: []string{"east", "west"}}
+	east := localDataCentre{name: "east", nodes: 3, allNames: []string{"east", "west"}}
 	const nts, simple = "org.apache.cassandra.locator.NetworkTopologyStrategy", "org.apache.cassandra.locator.SimpleStrategy"
 	for _, c := range []struct {
 		replication map[string]string

@@ -18,8 +18,8 @@ const createHint = "create it by starting placed once with --create-schema"
 // incorrectly. Adding a column does not require that.
 const schemaVersion = 1
 
-// schemaComment is the comment of the table board.
-const schemaComment = "placed schema %d"
+// schemaCommentFormat is the comment of the table board.
+const schemaCommentFormat = "placed schema %d"
 
 // table is one table of the schema; the columns are checked at Open.
 type table struct {
@@ -38,7 +38,7 @@ var tables = []table{
 	{
 		name:    boardID, // one row
 		columns: "id text, format int, epoch bigint, shards int, data_centre text, created_at_ms bigint, serial_consistency text, PRIMARY KEY (id)",
-		options: fmt.Sprintf("comment = '"+schemaComment+"'", schemaVersion),
+		options: fmt.Sprintf("comment = '"+schemaCommentFormat+"'", schemaVersion),
 		added:   []string{"serial_consistency"},
 	},
 	{
@@ -71,7 +71,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	cfg.requestTimeout = schemaTimeout
+	cfg.requestTimeoutMin = schemaTimeout
 	session, dc, err := bootstrapSession(ctx, &cfg)
 	if err != nil {
 		return err
@@ -96,7 +96,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 		return err
 	}
 	for _, t := range tables {
-		statements = append(statements, t.missing(cfg.Keyspace, found[t.name])...)
+		statements = append(statements, t.statementsToComplete(cfg.Keyspace, found[t.name])...)
 	}
 	for _, s := range statements {
 		err := session.Query(s).WithContext(ctx).Exec()
@@ -104,7 +104,7 @@ func CreateSchema(ctx context.Context, cfg Config) error {
 			err = agreement.await(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("cassandra: create the schema of keyspace %s: %w", cfg.Keyspace, session.describe(err))
+			return fmt.Errorf("cassandra: create the schema of keyspace %s: %w", cfg.Keyspace, session.withHostInOneLine(err))
 		}
 	}
 	return nil
@@ -115,7 +115,7 @@ func DropKeyspace(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	cfg.requestTimeout = schemaTimeout
+	cfg.requestTimeoutMin = schemaTimeout
 	session, _, err := bootstrapSession(ctx, &cfg)
 	if err != nil {
 		return err
@@ -123,13 +123,13 @@ func DropKeyspace(ctx context.Context, cfg Config) error {
 	defer session.Close()
 	err = session.Query("DROP KEYSPACE IF EXISTS " + cfg.Keyspace).WithContext(ctx).Exec()
 	if err != nil {
-		return fmt.Errorf("cassandra: drop keyspace %s: %w", cfg.Keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: drop keyspace %s: %w", cfg.Keyspace, session.withHostInOneLine(err))
 	}
 	return nil
 }
 
-// missing returns the statements that create or complete the table. found has the types of its existing columns.
-func (t *table) missing(keyspace string, found map[string]string) []string {
+// statementsToComplete returns the statements that create or complete the table. found has the types of its existing columns.
+func (t *table) statementsToComplete(keyspace string, found map[string]string) []string {
 	if found == nil {
 		s := fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s.%s (%s)", keyspace, t.name, t.columns)
 		if t.options != "" {
@@ -148,7 +148,7 @@ func (t *table) missing(keyspace string, found map[string]string) []string {
 }
 
 // findColumns returns the types of all columns, by table and name.
-func findColumns(ctx context.Context, session *connection, keyspace string) (map[string]map[string]string, error) {
+func findColumns(ctx context.Context, session *driverSession, keyspace string) (map[string]map[string]string, error) {
 	found := map[string]map[string]string{}
 	it := session.Query("SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?", keyspace).
 		WithContext(ctx).Consistency(gocql.One).Iter()
@@ -159,23 +159,23 @@ func findColumns(ctx context.Context, session *connection, keyspace string) (map
 		found[t][c] = typ
 	}
 	if err := it.Close(); err != nil {
-		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %w", keyspace, session.describe(err))
+		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %w", keyspace, session.withHostInOneLine(err))
 	}
 	return found, nil
 }
 
 // keyspaceExists reports whether a keyspace exists. It needs no grant.
-func keyspaceExists(ctx context.Context, session *connection, keyspace string) (bool, error) {
+func keyspaceExists(ctx context.Context, session *driverSession, keyspace string) (bool, error) {
 	var name string
 	err := session.Query("SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace).WithContext(ctx).Consistency(gocql.One).Scan(&name)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return false, fmt.Errorf("cassandra: look for keyspace %s: %w", keyspace, session.describe(err))
+		return false, fmt.Errorf("cassandra: look for keyspace %s: %w", keyspace, session.withHostInOneLine(err))
 	}
 	return err == nil, nil
 }
 
 // checkSchema compares what exists with what is needed.
-func checkSchema(ctx context.Context, session *connection, keyspace string) error {
+func checkSchema(ctx context.Context, session *driverSession, keyspace string) error {
 	exists, err := keyspaceExists(ctx, session, keyspace)
 	if err != nil {
 		return err
@@ -211,15 +211,15 @@ func checkSchema(ctx context.Context, session *connection, keyspace string) erro
 }
 
 // checkSchemaVersion refuses tables of another version. If they have no version, only their columns are checked.
-func checkSchemaVersion(ctx context.Context, session *connection, keyspace string) error {
+func checkSchemaVersion(ctx context.Context, session *driverSession, keyspace string) error {
 	var comment string
 	err := session.Query("SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?", keyspace, boardID).
 		WithContext(ctx).Consistency(gocql.One).Scan(&comment)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %w", keyspace, session.describe(err))
+		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %w", keyspace, session.withHostInOneLine(err))
 	}
 	var version int
-	if _, err := fmt.Sscanf(comment, schemaComment, &version); err != nil || version == schemaVersion {
+	if _, err := fmt.Sscanf(comment, schemaCommentFormat, &version); err != nil || version == schemaVersion {
 		return nil
 	}
 	advice := "start a newer placed"

@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	schemaAskMax   = 2 * time.Second        // for a host to tell its version; it then counts as silent
-	schemaAskEvery = 200 * time.Millisecond // while hosts disagree
-	schemaLagMax   = 5 * time.Second        // for all hosts to learn of a change; then a majority is enough
-	schemaAgreeMax = 30 * time.Second       // for a majority to learn of it; then the change fails
+	schemaAskTimeout      = 2 * time.Second        // for a host to tell its version; it then counts as silent
+	schemaAskEvery        = 200 * time.Millisecond // while hosts disagree
+	schemaWaitForAll      = 5 * time.Second        // for all hosts to learn of a change; then a majority is enough
+	schemaWaitForMajority = 30 * time.Second       // for a majority to learn of it; then the change fails
 )
 
 // schemaAgreement compares the schema versions of the hosts that answer. The driver's own check also counts hosts that
@@ -29,7 +29,7 @@ type schemaAgreement struct {
 
 // newSchemaAgreement chooses a coordinator. Requests with the returned context go there, so each sees the changes
 // before it.
-func newSchemaAgreement(ctx context.Context, session *connection) (context.Context, *schemaAgreement) {
+func newSchemaAgreement(ctx context.Context, session *driverSession) (context.Context, *schemaAgreement) {
 	a := &schemaAgreement{hosts: session.hosts.all()}
 	a.version = func(ctx context.Context, host *gocql.HostInfo) (version string, err error) {
 		q := session.Query("SELECT schema_version FROM system.local WHERE key = 'local'")
@@ -56,7 +56,7 @@ func (a *schemaAgreement) chooseCoordinator(ctx context.Context) {
 
 // ask returns the largest group of hosts with the same version, the quickest first, and the others that answered.
 func (a *schemaAgreement) ask(ctx context.Context) (agreeing, others []*gocql.HostInfo) {
-	ctx, cancel := context.WithTimeout(ctx, schemaAskMax)
+	ctx, cancel := context.WithTimeout(ctx, schemaAskTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var asking sync.WaitGroup
@@ -92,10 +92,10 @@ func (a *schemaAgreement) await(ctx context.Context) error {
 		switch waited := time.Since(start); {
 		case spread && len(others) == 0:
 			return nil
-		case spread && waited >= schemaLagMax:
+		case spread && waited >= schemaWaitForAll:
 			a.hosts = agreeing // the next change does not wait for the others again
 			return nil
-		case waited >= schemaAgreeMax:
+		case waited >= schemaWaitForMajority:
 			return fmt.Errorf("the nodes do not agree: [%s] have one schema, [%s] another, and the rest do not answer",
 				addressesOf(agreeing), addressesOf(others))
 		}

@@ -31,8 +31,8 @@ func TestSchemaAgreement(t *testing.T) {
 		after    time.Duration
 	}{
 		{[]string{"new", "new", ""}, true, 0},
-		{[]string{"new", "new", "old"}, true, schemaLagMax},
-		{[]string{"new", "old", "old"}, false, schemaAgreeMax},
+		{[]string{"new", "new", "old"}, true, schemaWaitForAll},
+		{[]string{"new", "old", "old"}, false, schemaWaitForMajority},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			a, start := agreementOf(c.versions...), time.Now()

@@ -34,24 +34,24 @@ import (
 // Bounds of the requests in flight. Further ones wait. Commits have their own bound, Config.Slots.
 // Each kind waits apart, so that readers of history cannot delay the rows that placements need.
 const (
-	rowReadsMax = 32 // of single rows
-	scansMax    = 16 // pages of journals and of rows
-	readsMax    = 32 // heads, snapshots and all else
+	rowReadsMax      = 32 // of single rows
+	scansMax         = 16 // pages of journals and of rows
+	otherRequestsMax = 32 // heads, snapshots and all else
 )
 
 // Store is a store.Store over a Cassandra keyspace.
 type Store struct {
-	session       *connection
+	session       *driverSession
 	keyspace      string
 	dataCentre    string
 	serial        gocql.SerialConsistency
 	bucketCommits uint64 // store.BucketCommits; tests lower it
 
-	writes   semaphore // conditional writes
-	rowReads semaphore
-	scans    semaphore
-	reads    semaphore
-	health   health
+	writeLimit   semaphore // conditional writes
+	rowReadLimit semaphore
+	scanLimit    semaphore
+	otherLimit   semaphore
+	health       health
 
 	prober  *hostProber
 	probeID uint64 // random; see probeHost
@@ -77,17 +77,17 @@ var (
 	_ store.ConfirmedJournalReader = (*Store)(nil)
 )
 
-func newStore(session *connection, cfg *Config, dataCentre string) *Store {
+func newStore(session *driverSession, cfg *Config, dataCentre string) *Store {
 	s := &Store{
 		session:       session,
 		keyspace:      cfg.Keyspace,
 		dataCentre:    dataCentre,
 		serial:        serialConsistencies[cfg.SerialConsistency],
 		bucketCommits: store.BucketCommits,
-		writes:        make(semaphore, cfg.Slots),
-		rowReads:      make(semaphore, rowReadsMax),
-		scans:         make(semaphore, scansMax),
-		reads:         make(semaphore, readsMax),
+		writeLimit:    make(semaphore, cfg.Slots),
+		rowReadLimit:  make(semaphore, rowReadsMax),
+		scanLimit:     make(semaphore, scansMax),
+		otherLimit:    make(semaphore, otherRequestsMax),
 		metrics:       newMetrics(cfg.Metrics),
 		log:           cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
 		journals:      map[store.Partition]progress{},
@@ -114,8 +114,8 @@ func (s semaphore) acquire(ctx context.Context) error {
 
 func (s semaphore) release() { <-s }
 
-// begin registers a call that Close has to wait for; end must follow when there is no error.
-func (s *Store) begin() error {
+// beginCall registers a call that Close has to wait for; end must follow when there is no error.
+func (s *Store) beginCall() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -125,7 +125,7 @@ func (s *Store) begin() error {
 	return nil
 }
 
-func (s *Store) end() { s.running.Done() }
+func (s *Store) endCall() { s.running.Done() }
 
 // Close implements store.Store.
 func (s *Store) Close() error {
@@ -141,8 +141,8 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// driverCloseMax is how long Close waits for the driver. The driver then goes on closing in the background.
-const driverCloseMax = 2 * time.Second
+// driverCloseTimeout is how long Close waits for the driver. The driver then goes on closing in the background.
+const driverCloseTimeout = 2 * time.Second
 
 // closeSession bounds the driver's Close, which waits for a reconnection that is under way, and can block for ever.
 func (s *Store) closeSession() {
@@ -153,27 +153,27 @@ func (s *Store) closeSession() {
 	}()
 	select {
 	case <-closed:
-	case <-time.After(driverCloseMax):
+	case <-time.After(driverCloseTimeout):
 	}
 }
 
 // Capabilities implements store.Store.
 func (s *Store) Capabilities() store.Capabilities {
-	return store.Capabilities{Name: "cassandra", Slots: cap(s.writes), Shared: true}
+	return store.Capabilities{Name: "cassandra", Slots: cap(s.writeLimit), Shared: true}
 }
 
 // request runs one read or unconditional write, with a limit on concurrency and a metric. Close waits for it.
 func (s *Store) request(ctx context.Context, kind requestKind, what string, f func() error) error {
-	if err := s.begin(); err != nil {
+	if err := s.beginCall(); err != nil {
 		return err
 	}
-	defer s.end()
-	limit := s.reads
+	defer s.endCall()
+	limit := s.otherLimit
 	switch kind.op {
 	case opRow:
-		limit = s.rowReads
+		limit = s.rowReadLimit
 	case opJournal, opRows:
-		limit = s.scans
+		limit = s.scanLimit
 	}
 	if err := limit.acquire(ctx); err != nil {
 		return fmt.Errorf("cassandra: %s: %w", what, err)
@@ -186,20 +186,22 @@ func (s *Store) request(ctx context.Context, kind requestKind, what string, f fu
 		return fmt.Errorf("cassandra: %s: %w", what, store.ErrNotFound)
 	}
 	if err != nil {
-		return fmt.Errorf("cassandra: %s: %w", what, s.session.nameHost(err))
+		return fmt.Errorf("cassandra: %s: %w", what, s.session.withHost(err))
 	}
 	return nil
 }
 
-// cql inserts the keyspace into a statement. The session's keyspace is not enough: for a while after it starts, a Cassandra node
+// withKeyspace inserts the keyspace into a statement. The session's keyspace is not enough: for a while after it starts, a Cassandra node
 // confuses prepared statements with the same text in different keyspaces (CASSANDRA-15252). A batch could then reach another board, or
 // fail permanently.
-func (s *Store) cql(stmt string) string { return strings.Replace(stmt, "KEYSPACE.", s.keyspace+".", 1) }
+func (s *Store) withKeyspace(stmt string) string {
+	return strings.Replace(stmt, "KEYSPACE.", s.keyspace+".", 1)
+}
 
-// readSerial prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
+// serialQuery prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
 // wire.
-func (s *Store) readSerial(ctx context.Context, stmt string, args ...any) *gocql.Query {
-	return s.session.Query(s.cql(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
+func (s *Store) serialQuery(ctx context.Context, stmt string, args ...any) *gocql.Query {
+	return s.session.Query(s.withKeyspace(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
 }
 
 // quorum returns the level of a plain read that asks as many replicas as a serial read. It sees every commit that was confirmed.
@@ -212,5 +214,5 @@ func (s *Store) quorum() gocql.Consistency {
 
 // query prepares a statement with the session's default consistency.
 func (s *Store) query(ctx context.Context, stmt string, args ...any) *gocql.Query {
-	return s.session.Query(s.cql(stmt), args...).WithContext(ctx)
+	return s.session.Query(s.withKeyspace(stmt), args...).WithContext(ctx)
 }

@@ -39,8 +39,8 @@ func IsBusy(err error) bool {
 	return errors.Is(err, gocql.ErrTimeoutNoResponse) || errors.Is(err, gocql.ErrNoStreams)
 }
 
-// authReadFailed begins Cassandra's message if it cannot read a password or a permission from system_auth.
-const authReadFailed = "Unable to perform auth"
+// authReadFailedText begins Cassandra's message if it cannot read a password or a permission from system_auth.
+const authReadFailedText = "Unable to perform auth"
 
 // errorCode returns the code of the error with which Cassandra has answered.
 //
@@ -50,7 +50,7 @@ func errorCode(err error) (code int, answered bool) {
 	if err == nil {
 		return 0, false
 	}
-	_, cause, _ := strings.Cut(err.Error(), authReadFailed)
+	_, cause, _ := strings.Cut(err.Error(), authReadFailedText)
 	switch {
 	case strings.Contains(cause, "Cannot achieve consistency level"):
 		return gocql.ErrCodeUnavailable, true

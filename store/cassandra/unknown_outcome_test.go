@@ -136,7 +136,7 @@ func TestSlotsBoundCommits(t *testing.T) {
 	for i := range commits {
 		wg.Go(func() { _, errs[i] = s.Commit(ctx, shardCommit(i, 1, 1)) })
 	}
-	eventually(t, "all slots are taken", func() bool { return len(s.writes) == slots })
+	eventually(t, "all slots are taken", func() bool { return len(s.writeLimit) == slots })
 	cancel()
 	wg.Wait()
 	unknown, notSent := 0, 0
@@ -167,13 +167,13 @@ func TestHealthFollowsTheNode(t *testing.T) {
 	if h := s.Health(t.Context()); h.Err != nil {
 		t.Fatalf("health: got %v, want nil", h.Err)
 	}
-	for range cap(s.reads) { // take all read slots, as hanging reads would
-		s.reads <- struct{}{}
+	for range cap(s.otherLimit) { // take all read slots, as hanging reads would
+		s.otherLimit <- struct{}{}
 	}
 	p.Hold(testproxy.ToServer)
 	eventually(t, "health reports the outage", func() bool { return s.Health(t.Context()).Err != nil })
-	for range cap(s.reads) {
-		s.reads.release()
+	for range cap(s.otherLimit) {
+		s.otherLimit.release()
 	}
 	p.Release(testproxy.ToServer)
 	eventually(t, "health reports the recovery", func() bool { return s.Health(t.Context()).Err == nil })
@@ -184,7 +184,7 @@ func TestHealthFollowsTheNode(t *testing.T) {
 		_, err := s.Commit(ctx, shardCommit(1, 2, 2))
 		ended <- err
 	}()
-	eventually(t, "the commit is under way", func() bool { return len(s.writes) == 1 })
+	eventually(t, "the commit is under way", func() bool { return len(s.writeLimit) == 1 })
 	cancel()
 	<-ended
 	if h := s.Health(t.Context()); h.Err != nil {
