@@ -3,6 +3,8 @@ package cassandra
 import (
 	"maps"
 	"net"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/gocql/gocql"
@@ -98,4 +100,13 @@ func (b *addressBook) allFailures() map[string]error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return maps.Clone(b.failures)
+}
+
+func addressesOf(hosts []*gocql.HostInfo) string {
+	var addresses []string
+	for _, host := range hosts {
+		addresses = append(addresses, host.ConnectAddressAndPort())
+	}
+	slices.Sort(addresses)
+	return strings.Join(addresses, ", ")
 }

@@ -2,8 +2,6 @@ package cassandra
 
 import (
 	"cmp"
-	"context"
-	"crypto/tls"
 	"errors"
 	"slices"
 	"time"
@@ -22,17 +20,6 @@ const (
 	stalledAfter = 1500 * time.Millisecond
 	// probation is how long an avoided host must work before it is used again, so that a flapping host stays avoided.
 	probation = 10 * time.Second
-)
-
-// Values of store.AvoidedHost.Cause.
-const (
-	causeSilent      = "does not answer"
-	causeCutOff      = "cannot reach the other Cassandra nodes"
-	causeSlow        = "is slow"
-	causeOverloaded  = "is overloaded"
-	causeCertificate = "has a certificate that placed cannot verify"
-	causeClock       = "has a wrong clock"
-	causeErrors      = "answers with errors"
 )
 
 // hostRecord is what probes and requests have shown about one host.
@@ -202,35 +189,4 @@ func (j hostJudge) cause(host *gocql.HostInfo) string {
 		return r.cause
 	}
 	return ""
-}
-
-func probeTimedOut(err error) bool {
-	if code, answered := errorCode(err); answered {
-		return code == gocql.ErrCodeReadTimeout || code == gocql.ErrCodeWriteTimeout
-	}
-	if errors.Is(err, gocql.ErrNoConnections) { // it failed at once, even if the attempt to connect had timed out
-		return false
-	}
-	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, gocql.ErrTimeoutNoResponse)
-}
-
-// causeOf says what an error reveals about the host that was asked.
-func causeOf(err error) string {
-	if errors.Is(err, errWrongClock) {
-		return causeClock
-	}
-	if _, refused := errors.AsType[*tls.CertificateVerificationError](err); refused {
-		return causeCertificate
-	}
-	code, answered := errorCode(err)
-	if !answered {
-		return causeSilent
-	}
-	switch code {
-	case gocql.ErrCodeUnavailable, gocql.ErrCodeReadTimeout, gocql.ErrCodeWriteTimeout:
-		return causeCutOff
-	case gocql.ErrCodeOverloaded:
-		return causeOverloaded
-	}
-	return causeErrors
 }

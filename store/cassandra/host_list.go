@@ -150,11 +150,3 @@ type chosenHost struct{ host *gocql.HostInfo }
 
 func (h chosenHost) Info() *gocql.HostInfo { return h.host }
 func (chosenHost) Mark(error)              {}
-
-// neverDown is a gocql.ConvictionPolicy that keeps every host's pool of connections. The driver skips an empty pool,
-// and refills it in the background whenever a probe or a request finds it empty. Hosts marked as down would be
-// dialled one after the other, and perhaps at addresses that they have left.
-type neverDown struct{}
-
-func (neverDown) AddFailure(error, *gocql.HostInfo) bool { return false }
-func (neverDown) Reset(*gocql.HostInfo)                  {}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -105,13 +104,4 @@ func (a *schemaAgreement) await(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-}
-
-func addressesOf(hosts []*gocql.HostInfo) string {
-	var addresses []string
-	for _, host := range hosts {
-		addresses = append(addresses, host.ConnectAddressAndPort())
-	}
-	slices.Sort(addresses)
-	return strings.Join(addresses, ", ")
 }
