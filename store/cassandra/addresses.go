@@ -13,15 +13,16 @@ import (
 const (
 	// portDefault is the port of a contact point that names none.
 	portDefault = 9042
-	// portUnknown is the driver's default port. Contact points and peers have their own ports, so it marks the address
-	// that the host of the control connection gives for itself.
+	// portUnknown is what we give the driver as its default port. The driver uses that port only for the address that
+	// the control host reports for itself. So Translate can recognize that address.
 	portUnknown = -1
 )
 
-// addressBook remembers where connections have succeeded and failed, and corrects the driver's addresses with that.
+// addressBook remembers where connections have succeeded and failed. It uses that to correct the driver's addresses.
 //
-// The driver reads the ring over one connection, the control connection. It believes what that host says about its own
-// address, and assumes the default port. Behind a forwarded port, both are wrong.
+// The driver first connects to a contact point, which is an entry of Config.Hosts. It then learns the ring from one
+// host, the control host. That host reports an address and a port for each other host, but only an address for itself.
+// The driver believes that address, and assumes the default port. Behind a forwarded port, both are wrong.
 type addressBook struct {
 	mu       sync.Mutex        // guards what follows
 	contact  net.TCPAddr       // the contact point that was reached last
@@ -34,7 +35,7 @@ func newAddressBook() *addressBook {
 	return &addressBook{ports: map[string]int{}, working: map[string]net.IP{}, failures: map[string]error{}}
 }
 
-// isContactPoint reports whether the driver has a host from Config.Hosts, and not from the ring.
+// isContactPoint reports whether the driver took a host from Config.Hosts. Only hosts from the ring have an ID.
 func isContactPoint(host *gocql.HostInfo) bool { return host.HostID() == "" }
 
 // record notes how an attempt to connect has ended.
@@ -56,8 +57,9 @@ func (b *addressBook) record(host *gocql.HostInfo, err error) {
 	}
 }
 
-// Translate implements gocql.AddressTranslator. If the host of the control connection names an address that we have
-// never reached, we have come to it through the contact point.
+// Translate implements gocql.AddressTranslator. It changes only the address that the control host reports for itself.
+// If we have reached that address before, Translate adds the port that worked. Otherwise we must have reached the
+// control host through the last contact point, so Translate returns the address of that contact point.
 func (b *addressBook) Translate(ip net.IP, port int) (net.IP, int) {
 	if port != portUnknown {
 		return ip, port
@@ -70,14 +72,20 @@ func (b *addressBook) Translate(ip net.IP, port int) (net.IP, int) {
 	return b.contact.IP, b.contact.Port
 }
 
-// keepWorkingAddress corrects Translate, which sees no host IDs. A host with several addresses may name another one
-// than its peers did. It then keeps the address at which it works.
+// keepWorkingAddress undoes a wrong guess of Translate, which sees no host IDs.
+//
+// A host with several addresses may report an address for itself that we have never reached. Translate then takes
+// the host for the contact point. If we have reached the same host ID at another address, that address is restored.
 func (b *addressBook) keepWorkingAddress(host *gocql.HostInfo) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	ip := host.ConnectAddress()
-	translated := ip.Equal(b.contact.IP) && !ip.Equal(host.RPCAddress()) && !ip.Equal(host.BroadcastAddress())
-	if working, found := b.working[host.HostID()]; found && translated && !working.Equal(ip) {
+	isOwnAddress := ip.Equal(host.RPCAddress()) || ip.Equal(host.BroadcastAddress())
+	wasTranslated := ip.Equal(b.contact.IP) && !isOwnAddress
+	if !wasTranslated {
+		return
+	}
+	if working, found := b.working[host.HostID()]; found && !working.Equal(ip) {
 		host.SetConnectAddress(working)
 	}
 }
@@ -102,6 +110,7 @@ func (b *addressBook) allFailures() map[string]error {
 	return maps.Clone(b.failures)
 }
 
+// addressesOf lists the hosts' addresses for a message.
 func addressesOf(hosts []*gocql.HostInfo) string {
 	var addresses []string
 	for _, host := range hosts {

@@ -20,13 +20,16 @@ type authenticator struct {
 }
 
 func (c *Config) authenticator() authenticator {
-	return authenticator{gocql.PasswordAuthenticator{Username: c.Username, Password: c.Password}, c.TLSCertFile != ""}
+	return authenticator{
+		PasswordAuthenticator: gocql.PasswordAuthenticator{Username: c.Username, Password: c.Password},
+		hasCertificate:        c.TLSCertFile != "",
+	}
 }
 
-// Challenge implements gocql.Authenticator. The challenge is the class of the host's authenticator.
+// Challenge implements gocql.Authenticator. The challenge is the Java class of the host's authenticator.
 func (a authenticator) Challenge(challenge []byte) ([]byte, gocql.Authenticator, error) {
 	class, password := string(challenge), a.PasswordAuthenticator
-	byCertificate := class == certificateOnly || class == certificateOrPassword && a.Username == ""
+	byCertificate := class == certificateOnly || (class == certificateOrPassword && a.Username == "")
 	switch {
 	case byCertificate && a.hasCertificate:
 		return []byte{}, nil, nil // the host ignores the response
@@ -35,7 +38,7 @@ func (a authenticator) Challenge(challenge []byte) ([]byte, gocql.Authenticator,
 	case a.Username == "":
 		return nil, nil, fmt.Errorf("authentication required (using %q)", class)
 	case class == certificateOrPassword:
-		password.AllowedAuthenticators = []string{class}
+		password.AllowedAuthenticators = []string{class} // the driver refuses classes that it does not know
 	}
 	return password.Challenge(challenge)
 }

@@ -21,7 +21,8 @@ const (
 	authCheckEvery = 10 * time.Second
 )
 
-// loginWatcher records that Cassandra has asked for a login. A configured user does not prove that it does.
+// loginWatcher records that Cassandra has asked for a login. Config.Username does not show that, because Cassandra
+// never asks for the user if its authentication is off.
 type loginWatcher struct {
 	gocql.Authenticator
 
@@ -38,7 +39,7 @@ func (w loginWatcher) Challenge(challenge []byte) ([]byte, gocql.Authenticator, 
 func (s *Store) AuthReplicaCheck() worker.Worker {
 	var verdict error
 	round := func(ctx context.Context) error {
-		// An outage of Cassandra has warnings of its own, and says nothing about the replication.
+		// During an outage of Cassandra, keep the last verdict. The outage has its own warnings.
 		if err := s.checkAuthReplicas(ctx); !IsTemporary(err) {
 			verdict = err
 		}
@@ -50,7 +51,8 @@ func (s *Store) AuthReplicaCheck() worker.Worker {
 	}
 }
 
-// checkAuthReplicas returns nil if Cassandra asks for no login, or has too few nodes to survive a failure anyway.
+// checkAuthReplicas returns an error if system_auth has too few replicas. It skips the check if Cassandra asks for no
+// login, or has too few hosts to survive a failure anyway.
 func (s *Store) checkAuthReplicas(ctx context.Context) error {
 	dc := localDataCentre{name: s.dataCentre, nodes: len(s.session.hosts.all())}
 	if !s.session.askedForLogin.Load() || dc.nodes < replicationDefault {

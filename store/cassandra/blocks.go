@@ -9,12 +9,23 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// registerBlock adds a block to the "blocks" table before its first commit, so that no block with commits is ever missing from the list.
+// The table blocks lists the blocks that have commits. A block's first commit takes three steps:
+//
+//  1. registerBlock adds the block's row. So no block with commits is ever missing from the list.
+//  2. The commit is sent. It may fail, so a row alone does not prove that the block has commits.
+//  3. markHasCommits sets the column seen.
+const (
+	blockInsert   = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
+	blockMarkSeen = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
+	blockList     = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
+)
+
+// registerBlock adds a block to the list.
 func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 	start := time.Now()
 	err := s.query(ctx, blockInsert, boardID, int(b)).Exec()
 	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
-	if err != nil { // the commit is not even sent
+	if err != nil { // the commit will not be sent, so Health must learn of the failure here
 		s.recordWriteOutcome(ctx, err)
 	}
 	return err
@@ -33,15 +44,18 @@ func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
 	var blocks, unconfirmed []board.BlockID
 	err := s.request(ctx, requestKind{opBlocks, store.ClassBlock}, "list the blocks", func() error {
 		it := s.query(ctx, blockList, boardID).Iter()
-		block, seen := 0, false
-		for ; it.Scan(&block, &seen); seen = false {
+		for {
+			var block int
+			var seen bool
+			if !it.Scan(&block, &seen) {
+				return it.Close()
+			}
 			if seen {
 				blocks = append(blocks, board.BlockID(block))
 			} else {
 				unconfirmed = append(unconfirmed, board.BlockID(block))
 			}
 		}
-		return it.Close()
 	})
 	if err != nil {
 		return nil, err

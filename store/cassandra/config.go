@@ -20,15 +20,16 @@ const (
 	timeoutMax = time.Minute
 
 	protoVersion       = 4 // the newest that the driver speaks
-	connectionsPerHost = 2 // for each Cassandra node
-	connectTries       = 2 // for one connection, connectPause apart
+	connectionsPerHost = 2
+	connectTries       = 2 // attempts to open one connection, with connectPause in between
 	connectPause       = 200 * time.Millisecond
 	schemaTimeout      = 30 * time.Second // minimum timeout of a schema change
 )
 
-// TimeoutDefault exceeds Cassandra's own default timeouts: 5 s for a read, and 3.8 s for a conditional write (1.8 s for
-// contention, then 2 s to write). With a shorter timeout, placed repeats requests that Cassandra still works on, and a
-// busy cluster gets busier. Raise it with the server's read_request_timeout.
+// TimeoutDefault is the default of Config.Timeout. It exceeds Cassandra's own default timeouts: 5 s for a read, and
+// 3.8 s for a conditional write (1.8 s for contention, then 2 s to write). With a shorter timeout, placed repeats
+// requests that Cassandra still works on, and a busy cluster gets busier. If you raise Cassandra's
+// read_request_timeout, raise Config.Timeout too.
 const TimeoutDefault = 6 * time.Second
 
 // Config says where a board is kept and how. Get one from DefaultConfig.
@@ -38,22 +39,27 @@ type Config struct {
 
 	// DataCentre is the local data centre: only its hosts are used. It may be empty when the cluster has only one.
 	DataCentre string
-	// Replication is the replication factor, used only by CreateSchema: a number for the local data centre ("3"), or one
-	// for each ("east:3,west:2"). Empty means 3 in the local one, or the number of its nodes if there are fewer.
+	// Replication is the replication factor, and only CreateSchema uses it. It is a number for the local data centre
+	// ("3"), or a number for each data centre ("east:3,west:2"). Empty means 3 in the local data centre, or the number
+	// of its hosts if there are fewer.
 	Replication string
 
-	Consistency       string        // of plain statements and of the last step of conditional ones: LOCAL_QUORUM, QUORUM, EACH_QUORUM, ALL
-	SerialConsistency string        // of conditional statements and of reads of the tables that they write: LOCAL_SERIAL, SERIAL
-	Timeout           time.Duration // of one request; see TimeoutDefault
-	Slots             int           // conditional writes in flight, 1 to 256
+	// Consistency is LOCAL_QUORUM, QUORUM, EACH_QUORUM or ALL. It applies to plain statements, and to the last step of
+	// a conditional write, in which the replicas store what Paxos has decided.
+	Consistency string
+	// SerialConsistency is LOCAL_SERIAL or SERIAL. It applies to Paxos: to conditional writes and to serial reads.
+	SerialConsistency string
+
+	Timeout time.Duration // of one request; see TimeoutDefault
+	Slots   int           // the most conditional writes in flight, 1 to 256
 
 	Username string // empty: no authentication
 	Password string
 
 	TLS           bool   // connect with TLS
 	TLSCAFile     string // PEM: trusted authorities; empty: those of the system
-	TLSCertFile   string // PEM, with TLSKeyFile: our own certificate, when the server asks for one; read at every handshake
-	TLSKeyFile    string
+	TLSCertFile   string // PEM: our own certificate, for hosts that ask for one; read at every handshake
+	TLSKeyFile    string // PEM: the key of that certificate
 	TLSServerName string // the name expected in server certificates; empty: the host's name or address
 
 	ReadPEM func(path string) ([]byte, error) // reads the TLS files
@@ -61,7 +67,8 @@ type Config struct {
 	Log     *slog.Logger          // nil: no logging
 	Metrics prometheus.Registerer // for one Store; nil: metrics are not exported
 
-	requestTimeoutMin time.Duration // of requests other than connecting, if longer than Timeout
+	// requestTimeoutMin raises Timeout for requests, but not for connecting. Changes of the schema set it.
+	requestTimeoutMin time.Duration
 }
 
 // DefaultConfig returns the settings for a cluster on this machine.
@@ -82,7 +89,7 @@ var (
 	// amazonKeyspaces matches the endpoints of Amazon Keyspaces.
 	amazonKeyspaces = regexp.MustCompile(`(^|\.)cassandra(-fips)?\.[a-z0-9-]+\.(vpce\.)?(amazonaws\.com|api\.aws)\b`)
 
-	// Below a quorum an acknowledged commit could be lost with one host (I2).
+	// consistencies has no level below a quorum. With such a level, losing one host could lose an acknowledged commit.
 	consistencies = map[string]gocql.Consistency{
 		"LOCAL_QUORUM": gocql.LocalQuorum, "QUORUM": gocql.Quorum, "EACH_QUORUM": gocql.EachQuorum, "ALL": gocql.All,
 	}
@@ -97,17 +104,19 @@ func (c *Config) Validate() error {
 	return nil
 }
 
+// problem describes the first invalid setting, or returns "".
 func (c *Config) problem() string {
-	if slices.Contains(c.Hosts, "") {
-		return "a host name is empty"
-	}
+	hasTLSSettings := c.TLSCAFile != "" || c.TLSCertFile != "" || c.TLSServerName != ""
 	switch {
+	case slices.Contains(c.Hosts, ""):
+		return "a host name is empty"
 	case len(c.Hosts) == 0:
 		return "no hosts given"
 	case slices.ContainsFunc(c.Hosts, amazonKeyspaces.MatchString):
 		return "Amazon Keyspaces cannot hold a board, because it has no serial reads: use Apache Cassandra"
 	case !keyspaceName.MatchString(c.Keyspace):
-		return fmt.Sprintf("keyspace %q: use a lower-case letter, then letters, digits and _, at most 48 in all", c.Keyspace)
+		return fmt.Sprintf("keyspace %q: use a lower-case letter, then letters, digits and _, at most 48 in all",
+			c.Keyspace)
 	case c.Slots < 1 || c.Slots > slotsMax:
 		return fmt.Sprintf("%d slots: use 1 to %d", c.Slots, slotsMax)
 	case c.Timeout < timeoutMin || c.Timeout > timeoutMax:
@@ -116,7 +125,7 @@ func (c *Config) problem() string {
 		return "a password without a user name"
 	case (c.TLSCertFile == "") != (c.TLSKeyFile == ""):
 		return "a TLS certificate and its key must be given together"
-	case !c.TLS && c.TLSCAFile+c.TLSCertFile+c.TLSServerName != "":
+	case hasTLSSettings && !c.TLS:
 		return "TLS settings are given, but TLS is off"
 	}
 	if _, err := parseReplication(c.Replication); err != nil {
@@ -131,9 +140,9 @@ func (c *Config) problem() string {
 	return ""
 }
 
-// consistency returns the level of plain statements, and of the last step of conditional ones.
-// With SERIAL, Store.quorum asks a majority of all data centres. That majority need not overlap a local one, so
-// LOCAL_QUORUM is raised to QUORUM.
+// consistency returns the level that Config.Consistency names, with one exception: under SERIAL, it raises LOCAL_QUORUM
+// to QUORUM. Reads at Store.quorumLevel then ask a majority of the replicas in all data centres. That majority could
+// miss a write that has reached only a majority of the local replicas.
 func (c *Config) consistency() gocql.Consistency {
 	level := consistencies[c.Consistency]
 	if level == gocql.LocalQuorum && serialConsistencies[c.SerialConsistency] == gocql.Serial {

@@ -12,7 +12,7 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// shortTimeout is how long a new session waits for one host while others may work.
+// shortTimeout is how long a new session waits for one host, if other hosts may answer instead.
 const shortTimeout = time.Second
 
 // driverSession is a session of the driver, with what it has learnt about the hosts.
@@ -24,17 +24,22 @@ type driverSession struct {
 	hosts     *hostList
 	policy    *avoidPolicy
 
-	askedForLogin atomic.Bool // by any host
+	askedForLogin atomic.Bool // some host has asked for a password or a certificate
+}
+
+// querySystemTable builds a read of one of Cassandra's own tables. Each host has its own copy of those tables.
+func (c *driverSession) querySystemTable(ctx context.Context, stmt string, args ...any) *gocql.Query {
+	return c.Query(stmt, args...).WithContext(ctx).Consistency(gocql.One)
 }
 
 // localDataCentre is the data centre in use.
 type localDataCentre struct {
 	name     string
-	nodes    int      // number of nodes in it
-	allNames []string // all data centres, including this one
+	nodes    int      // the number of its hosts
+	allNames []string // the names of all data centres, including this one
 }
 
-// bootstrapSession connects without a keyspace, using only the contact points, and chooses the local data centre.
+// bootstrapSession opens a session that has no keyspace and uses all data centres. It also chooses the local one.
 func bootstrapSession(ctx context.Context, cfg *Config) (*driverSession, localDataCentre, error) {
 	session, err := connect(ctx, cfg, "", "")
 	if err != nil {
@@ -48,24 +53,25 @@ func bootstrapSession(ctx context.Context, cfg *Config) (*driverSession, localDa
 	return session, dc, nil
 }
 
-// chooseDataCentre returns the data centre named want, or the only one if want is empty. nodes has the size of each.
-func chooseDataCentre(nodes map[string]int, want string) (localDataCentre, error) {
-	names := slices.Sorted(maps.Keys(nodes))
-	dc := localDataCentre{name: want, nodes: nodes[want], allNames: names}
+// chooseDataCentre returns the data centre with the given name, or the only data centre if name is empty.
+// hostCounts has the number of hosts in each data centre.
+func chooseDataCentre(hostCounts map[string]int, name string) (localDataCentre, error) {
+	allNames := slices.Sorted(maps.Keys(hostCounts))
 	switch {
-	case want != "" && nodes[want] == 0:
-		return localDataCentre{}, fmt.Errorf("cassandra: no host in data centre %s (the cluster has %s): check --cassandra-data-centre", want, strings.Join(names, ", "))
-	case want != "":
-		return dc, nil
-	case len(names) != 1:
-		return localDataCentre{}, fmt.Errorf("cassandra: the cluster has the data centres %s: name the local one with --cassandra-data-centre", strings.Join(names, ", "))
+	case name == "" && len(allNames) == 1:
+		name = allNames[0]
+	case name == "":
+		return localDataCentre{}, fmt.Errorf("cassandra: the cluster has the data centres %s: "+
+			"name the local one with --cassandra-data-centre", strings.Join(allNames, ", "))
+	case hostCounts[name] == 0:
+		return localDataCentre{}, fmt.Errorf("cassandra: no host in data centre %s (the cluster has %s): "+
+			"check --cassandra-data-centre", name, strings.Join(allNames, ", "))
 	}
-	dc.name, dc.nodes = names[0], nodes[names[0]]
-	return dc, nil
+	return localDataCentre{name: name, nodes: hostCounts[name], allNames: allNames}, nil
 }
 
-// connect opens a session. The driver's own call cannot be cancelled. If ctx ends first, the session is closed in the
-// background once it opens.
+// connect calls openSession, but returns early if ctx ends. The driver cannot stop opening a session, so connect then
+// closes the session in the background, once it has opened.
 func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*driverSession, error) {
 	type opened struct {
 		session *driverSession
@@ -89,8 +95,9 @@ func connect(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*dr
 	}
 }
 
-// openSession first gives each contact point only shortTimeout, because the driver tries them one after the other. If
-// that was too short, it tries again with the whole timeout.
+// openSession opens a session in up to two attempts. The driver tries the contact points one after the other, so a
+// frozen one would delay the start. The first attempt therefore gives each contact point only shortTimeout. If that
+// was too short, the second attempt gives each the whole Config.Timeout.
 func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) (*driverSession, error) {
 	c := &driverSession{cfg: cfg, addresses: newAddressBook()}
 	d, err := newDialer(cfg, c.addresses)
@@ -100,7 +107,8 @@ func openSession(ctx context.Context, cfg *Config, keyspace, dataCentre string) 
 	d.useShortTimeout.Store(cfg.Timeout > shortTimeout)
 	err = c.open(d, keyspace, dataCentre)
 	d.useShortTimeout.Store(false)
-	if err != nil && d.timedOut.Load() && ctx.Err() == nil {
+	needsMoreTime := err != nil && d.shortTimeoutExpired.Load()
+	if needsMoreTime && ctx.Err() == nil {
 		err = c.open(d, keyspace, dataCentre)
 	}
 	if err != nil {
@@ -117,15 +125,18 @@ func (c *driverSession) open(d *dialer, keyspace, dataCentre string) (err error)
 	}
 	c.policy = newAvoidPolicy(order)
 	c.hosts = newHostList(c.policy, c.addresses)
-	cl := c.cfg.driverConfig(keyspace)
-	cl.PoolConfig.HostSelectionPolicy = c.hosts
-	cl.Authenticator = loginWatcher{cl.Authenticator, &c.askedForLogin}
-	cl.HostDialer, cl.ConnectObserver = d, d
-	cl.AddressTranslator, cl.Port = c.addresses, portUnknown
-	cl.HostFilter = gocql.HostFilterFunc(func(host *gocql.HostInfo) bool {
+	cluster := c.cfg.driverConfig(keyspace)
+	cluster.PoolConfig.HostSelectionPolicy = c.hosts
+	cluster.Authenticator = loginWatcher{cluster.Authenticator, &c.askedForLogin}
+	cluster.HostDialer = d
+	cluster.ConnectObserver = d
+	cluster.AddressTranslator = c.addresses
+	cluster.Port = portUnknown
+	cluster.HostFilter = gocql.HostFilterFunc(func(host *gocql.HostInfo) bool {
+		// The filter is the driver's hook that sees a whole host before it is used, so it also corrects the address.
 		c.addresses.keepWorkingAddress(host)
 		return dataCentre == "" || host.DataCenter() == dataCentre
 	})
-	c.Session, err = cl.CreateSession()
+	c.Session, err = cluster.CreateSession()
 	return err
 }

@@ -10,15 +10,17 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// errNoSession begins the error of a session that did not open. The hosts follow.
+// errNoSession is wrapped by the error of a session that did not open. The list of hosts completes its text.
 var errNoSession = errors.New("cassandra: cannot use any of")
 
-// explainOpenError says why a session did not open. The driver's error has at most the last host's cause, and no address.
+// explainOpenError says why a session did not open. The driver's error err names no address, and at most the cause for
+// the last host. So explainOpenError lists the cause for each address, and adds err only if it says something new.
 func (c *driverSession) explainOpenError(err error) string {
 	causes := c.connectFailures()
-	last := c.cfg.explainConnectError(err)
-	if !slices.ContainsFunc(causes, func(cause string) bool { return strings.HasSuffix(cause, last) }) {
-		causes = slices.Insert(causes, 0, last)
+	driverCause := c.cfg.explainConnectError(err)
+	isListed := slices.ContainsFunc(causes, func(cause string) bool { return strings.HasSuffix(cause, driverCause) })
+	if !isListed {
+		causes = slices.Insert(causes, 0, driverCause)
 	}
 	return strings.Join(causes, "; ")
 }
@@ -42,7 +44,10 @@ var connectHints = []struct{ match, hint string }{
 	{"authentication required", "give --cassandra-user and its password"},
 	{"password are incorrect", "check --cassandra-user and its password"},
 	{authReadFailedText, "too few replicas of system_auth answer: start the other Cassandra nodes"},
-	{"does not look like a TLS handshake", "the host does not use TLS: omit --cassandra-tls and --cassandra-ca, or enable TLS there"},
+	{
+		"does not look like a TLS handshake",
+		"the host does not use TLS: omit --cassandra-tls and --cassandra-ca, or enable TLS there",
+	},
 	{"unknown authority", "the host's certificate is not signed by the authority in --cassandra-ca"},
 	{"x509: certificate is valid for", "set --cassandra-server-name to the name in the host's certificate"},
 	{"cannot validate certificate for", "set --cassandra-server-name to the name in the host's certificate"},
@@ -53,10 +58,15 @@ var connectHints = []struct{ match, hint string }{
 // resetHint is the advice when a host closes a plaintext connection immediately.
 const resetHint = "if the host requires TLS, give --cassandra-tls or --cassandra-ca"
 
+// driverErrorPrefixes are in the order in which the driver nests its errors. So "gocql: " appears twice.
+var driverErrorPrefixes = []string{
+	"gocql: ", "unable to create session: ", "unable to connect to initial hosts: ", "gocql: ",
+}
+
 // explainConnectError strips the driver's prefixes from an error, and adds advice if it has any.
 func (c *Config) explainConnectError(err error) string {
 	text := oneLine(err.Error())
-	for _, prefix := range []string{"gocql: ", "unable to create session: ", "unable to connect to initial hosts: ", "gocql: "} {
+	for _, prefix := range driverErrorPrefixes {
 		text = strings.TrimPrefix(text, prefix)
 	}
 	for _, h := range connectHints {
@@ -64,13 +74,15 @@ func (c *Config) explainConnectError(err error) string {
 			return text + ": " + h.hint
 		}
 	}
-	if !c.TLS && (strings.HasSuffix(text, "EOF") || strings.Contains(text, "reset by peer") || strings.Contains(text, "forcibly closed")) {
+	closedByHost := strings.HasSuffix(text, "EOF") || strings.Contains(text, "reset by peer") ||
+		strings.Contains(text, "forcibly closed") // the wording of Windows
+	if closedByHost && !c.TLS {
 		return text + ": " + resetHint
 	}
 	return text
 }
 
-// withHost adds the host to the error of a request. If no host had a connection, it adds why.
+// withHost adds the host's address to the error of a request. If no host had a connection, it adds the reasons.
 func (c *driverSession) withHost(err error) error {
 	if errors.Is(err, gocql.ErrNoConnections) {
 		causes := strings.Join(c.connectFailures(), "; ")
@@ -82,7 +94,7 @@ func (c *driverSession) withHost(err error) error {
 	return err
 }
 
-// withHostInOneLine returns the error of a request in one line, with its host.
+// withHostInOneLine is like withHost, but the error's text has no line breaks.
 func (c *driverSession) withHostInOneLine(err error) error { return oneLineError{c.withHost(err)} }
 
 // oneLineError wraps an error, and prints it in one line.

@@ -23,16 +23,22 @@ type dialer struct {
 	contacts  []string    // Config.Hosts, with ports
 	addresses *addressBook
 
-	useShortTimeout atomic.Bool // contact points get only shortTimeout
-	timedOut        atomic.Bool // a contact point needed more than that
+	// These two belong to the first attempt of openSession.
+	useShortTimeout     atomic.Bool // contact points get only shortTimeout
+	shortTimeoutExpired atomic.Bool // a contact point needed longer than that
 
-	mu    sync.Mutex        // guards what follows
-	names map[string]string // by host:port: the name for which its certificate was last verified
-	abort *time.Timer       // interrupts the login at a contact point; the driver tries one at a time
+	mu            sync.Mutex        // guards what follows
+	verifiedNames map[string]string // by host:port: the name for which the host's certificate was last verified
+	loginTimer    *time.Timer       // interrupts the login at a contact point; the driver tries one at a time
 }
 
 func newDialer(cfg *Config, addresses *addressBook) (d *dialer, err error) {
-	d = &dialer{timeout: cfg.Timeout, contacts: cfg.contactPoints(), addresses: addresses, names: map[string]string{}}
+	d = &dialer{
+		timeout:       cfg.Timeout,
+		contacts:      cfg.contactPoints(),
+		addresses:     addresses,
+		verifiedNames: map[string]string{},
+	}
 	d.tcp.Control = d.configureSocket
 	if cfg.TLS {
 		d.tls, err = cfg.tlsConfig()
@@ -54,14 +60,22 @@ func (d *dialer) DialHost(ctx context.Context, host *gocql.HostInfo) (*gocql.Dia
 		return nil, err
 	}
 	if useShortTimeout {
-		// The kernel of a frozen host still accepts connections, so the login needs a limit too. If we closed the
-		// connection, the driver's own Close would fail, and it would reconnect in the middle of its start.
-		d.mu.Lock()
-		d.abort = time.AfterFunc(time.Until(deadline), func() { _ = conn.SetReadDeadline(time.Now()) })
-		d.mu.Unlock()
+		d.interruptLoginAt(deadline, conn)
 	}
-	// Coalescing makes each request wait for a timer, which fires after a millisecond or more in an idle process.
+	// With coalescing, the driver collects requests until a timer fires, and then writes them together.
+	// In an idle process, that delays each request by a millisecond or more.
 	return &gocql.DialedHost{Conn: conn, DisableCoalesce: true}, nil
+}
+
+// interruptLoginAt makes the driver's login fail at the deadline, unless ObserveConnect is called first.
+// A limit for the dial is not enough, because the kernel of a frozen host still accepts connections.
+//
+// It lets the read time out, and does not close conn. On a closed connection, the driver's own Close would fail.
+// The driver would then reconnect while the session is still opening.
+func (d *dialer) interruptLoginAt(deadline time.Time, conn net.Conn) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.loginTimer = time.AfterFunc(time.Until(deadline), func() { _ = conn.SetReadDeadline(time.Now()) })
 }
 
 // ObserveConnect implements gocql.ConnectObserver. The driver calls it when it has logged in, or failed to.
@@ -72,11 +86,11 @@ func (d *dialer) ObserveConnect(attempt gocql.ObservedConnect) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.abort != nil {
-		d.abort.Stop()
+	if d.loginTimer != nil {
+		d.loginTimer.Stop()
 	}
 	if time.Since(attempt.Start) >= shortTimeout {
-		d.timedOut.Store(true)
+		d.shortTimeoutExpired.Store(true)
 	}
 }
 
@@ -95,12 +109,13 @@ func (d *dialer) dial(ctx context.Context, host *gocql.HostInfo) (net.Conn, erro
 	return d.dialRingTLS(ctx, address)
 }
 
-// dialRingTLS tries the name that worked last. If the certificate has another acceptable name, it connects again with
-// that name, so that all verification stays with crypto/tls.
+// dialRingTLS connects to a host of which we know only the IP address. It expects the name that the host's certificate
+// had last time, or else the address. If the certificate has another acceptable name, dialRingTLS connects again and
+// expects that name. So crypto/tls does all the verification.
 func (d *dialer) dialRingTLS(ctx context.Context, address string) (net.Conn, error) {
 	ip := withoutPort(address)
 	d.mu.Lock()
-	expected := cmp.Or(d.names[address], ip)
+	expected := cmp.Or(d.verifiedNames[address], ip)
 	d.mu.Unlock()
 	conn, err := d.dialTLS(ctx, address, expected)
 	mismatch, found := errors.AsType[x509.HostnameError](err)
@@ -130,7 +145,7 @@ func (d *dialer) dialTLS(ctx context.Context, address, name string) (net.Conn, e
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.names[address] = name
+	d.verifiedNames[address] = name
 	return conn, nil
 }
 

@@ -54,7 +54,7 @@ func TestCertificateOfARingHost(t *testing.T) {
 		{[]string{"one.example:9042"}, trusted, false},
 		{[]string{"two.example:9042"}, x509.NewCertPool(), false},
 	} {
-		d := &dialer{tls: &tls.Config{RootCAs: c.roots}, contacts: c.contacts, names: map[string]string{}}
+		d := &dialer{tls: &tls.Config{RootCAs: c.roots}, contacts: c.contacts, verifiedNames: map[string]string{}}
 		conn, err := d.dialRingTLS(t.Context(), address)
 		if err == nil {
 			conn.Close()

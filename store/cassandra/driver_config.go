@@ -7,28 +7,28 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// driverConfig makes the driver's settings. There is no retry policy and no speculative execution: the driver would send a
-// conditional write twice and report only the second result.
+// driverConfig builds the driver's settings. It sets no retry policy and no speculative execution. With either, the
+// driver could send a conditional write twice, and report only the second result.
 func (c *Config) driverConfig(keyspace string) *gocql.ClusterConfig {
-	cl := gocql.NewCluster(c.contactPoints()...)
-	cl.ProtoVersion = protoVersion
-	cl.Keyspace = keyspace
-	cl.Consistency = c.consistency()
-	cl.SerialConsistency = serialConsistencies[c.SerialConsistency]
-	cl.Timeout = max(c.Timeout, c.requestTimeoutMin)
-	cl.ConnectTimeout = c.Timeout
-	cl.WriteTimeout = c.Timeout
-	cl.NumConns = connectionsPerHost
-	cl.DefaultTimestamp = false
+	cluster := gocql.NewCluster(c.contactPoints()...)
+	cluster.ProtoVersion = protoVersion
+	cluster.Keyspace = keyspace
+	cluster.Consistency = c.consistency()
+	cluster.SerialConsistency = serialConsistencies[c.SerialConsistency]
+	cluster.Timeout = max(c.Timeout, c.requestTimeoutMin)
+	cluster.ConnectTimeout = c.Timeout
+	cluster.WriteTimeout = c.Timeout
+	cluster.NumConns = connectionsPerHost
+	cluster.DefaultTimestamp = false // Cassandra chooses the timestamps, and not this machine's clock
 	// A host that is cut off reports the healthy hosts as down, and the driver would close its connections to them.
-	cl.Events.DisableNodeStatusEvents = true
-	cl.ConvictionPolicy = neverDown{}
-	cl.ReconnectInterval = 0
-	cl.ReconnectionPolicy = &gocql.ConstantReconnectionPolicy{MaxRetries: connectTries, Interval: connectPause}
-	cl.MaxWaitSchemaAgreement = 0 // see schemaAgreement
-	cl.Logger = driverLog{c.Log}
-	cl.Authenticator = c.authenticator()
-	return cl
+	cluster.Events.DisableNodeStatusEvents = true
+	cluster.ConvictionPolicy = neverDown{}
+	cluster.ReconnectInterval = 0 // only hosts that are marked as down would need it
+	cluster.ReconnectionPolicy = &gocql.ConstantReconnectionPolicy{MaxRetries: connectTries, Interval: connectPause}
+	cluster.MaxWaitSchemaAgreement = 0 // schemaAgreement waits instead
+	cluster.Logger = driverLog{c.Log}
+	cluster.Authenticator = c.authenticator()
+	return cluster
 }
 
 // driverLog logs the driver's messages at debug level. They concern connections, and serious problems also appear as
@@ -45,9 +45,11 @@ func (l driverLog) log(text string) {
 	}
 }
 
-// neverDown is a gocql.ConvictionPolicy that keeps every host's pool of connections. The driver skips an empty pool,
-// and refills it in the background whenever a probe or a request finds it empty. Hosts marked as down would be
-// dialled one after the other, and perhaps at addresses that they have left.
+// neverDown is a gocql.ConvictionPolicy that keeps the driver from marking any host as down.
+//
+// The driver dials hosts that are marked as down one after the other, and perhaps at outdated addresses. A host that
+// counts as up keeps its pool of connections instead. While that pool is empty, requests skip the host. Each probe or
+// request that finds the pool empty makes the driver refill it in the background.
 type neverDown struct{}
 
 func (neverDown) AddFailure(error, *gocql.HostInfo) bool { return false }

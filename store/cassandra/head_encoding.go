@@ -7,10 +7,23 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// headFormat is the first byte of the column head.
-const headFormat = 1
+// The column head holds all of a store.Head except its version:
+//
+//	1 byte    headFormat
+//	8 bytes   Attempt
+//	8 bytes   Owner.Incarnation
+//	uvarint   Owner.SettingsVersion
+//	1 byte    the length of Owner.Address, which follows
+//	the rest  State
+const (
+	headFormat = 1
 
-// appendHead appends what a head holds besides its version: the attempt ID, the owner, and last the state.
+	attemptOffset     = 1
+	incarnationOffset = attemptOffset + 8
+	settingsOffset    = incarnationOffset + 8
+)
+
+// appendHead appends the value of the column head to b.
 func appendHead(b []byte, h *store.Head) []byte {
 	b = append(b, headFormat)
 	b = binary.LittleEndian.AppendUint64(b, h.Attempt)
@@ -21,7 +34,7 @@ func appendHead(b []byte, h *store.Head) []byte {
 	return append(b, h.State...)
 }
 
-// decodeHead reads a head's columns. Errors wrap store.ErrCorrupt or store.ErrFormat.
+// decodeHead decodes the columns head_version and head. Errors wrap store.ErrCorrupt or store.ErrFormat.
 func decodeHead(version int64, b []byte) (store.Head, error) {
 	if version == 0 && len(b) == 0 {
 		return store.Head{}, nil
@@ -35,25 +48,27 @@ func decodeHead(version int64, b []byte) (store.Head, error) {
 	case len(b) == 0:
 		return corrupt("empty")
 	case b[0] > headFormat:
-		return store.Head{}, fmt.Errorf("head of version %d: format %d, this placed knows %d: %w", version, b[0], headFormat, store.ErrFormat)
-	case b[0] != headFormat || len(b) < 17:
+		return store.Head{}, fmt.Errorf("head of version %d: format %d, this placed knows %d: %w",
+			version, b[0], headFormat, store.ErrFormat)
+	case b[0] != headFormat || len(b) < settingsOffset:
 		return corrupt("cut short")
 	}
-	h := store.Head{Version: uint64(version), Attempt: binary.LittleEndian.Uint64(b[1:])}
-	h.Owner.Incarnation = binary.LittleEndian.Uint64(b[9:])
-	b = b[17:]
+	h := store.Head{Version: uint64(version), Attempt: binary.LittleEndian.Uint64(b[attemptOffset:])}
+	h.Owner.Incarnation = binary.LittleEndian.Uint64(b[incarnationOffset:])
+	b = b[settingsOffset:]
 	settings, n := binary.Uvarint(b)
-	if n <= 0 || len(b) == n {
+	if n <= 0 || len(b) == n { // the address's length must follow
 		return corrupt("settings version")
 	}
 	h.Owner.SettingsVersion = settings
 	b = b[n:]
-	address := int(b[0])
-	if b = b[1:]; len(b) < address {
+	addressLen := int(b[0])
+	b = b[1:]
+	if len(b) < addressLen {
 		return corrupt("owner's address")
 	}
-	h.Owner.Address = string(b[:address])
-	if state := b[address:]; len(state) > 0 {
+	h.Owner.Address = string(b[:addressLen])
+	if state := b[addressLen:]; len(state) > 0 {
 		h.State = state
 	}
 	return h, nil

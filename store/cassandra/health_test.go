@@ -61,7 +61,8 @@ func TestHealthConfirmsFailures(t *testing.T) {
 			var h health
 			c.run(&h, func(nowMs int64, healthy, probes bool) uint64 {
 				t.Helper()
-				_, streak, err := h.status(nowMs)
+				status := h.poll(nowMs)
+				streak, err := status.streakToConfirm, status.err
 				if (err == nil) != healthy || (streak != 0) != probes {
 					t.Fatalf("after %d ms: got error %v, probe %t; want healthy %t, probe %t", nowMs-start, err, streak != 0, healthy, probes)
 				}
@@ -72,7 +73,7 @@ func TestHealthConfirmsFailures(t *testing.T) {
 	var h health
 	h.record(t.Context(), start, nil)
 	for age, want := range map[int64]bool{-1: true, 0: false, idleAfter.Milliseconds() - 1: false, idleAfter.Milliseconds(): true} {
-		if idle, _, _ := h.status(start + age); idle != want {
+		if idle := h.poll(start + age).idle; idle != want {
 			t.Errorf("last result %d ms ago: idle is %t", age, idle)
 		}
 	}

@@ -19,7 +19,7 @@ const (
 	causeErrors      = "answers with errors"
 )
 
-// causeOf says what an error reveals about the host that was asked.
+// causeOf returns the cause for which a host is blamed if a request to it fails with err.
 func causeOf(err error) string {
 	if errors.Is(err, errWrongClock) {
 		return causeClock
@@ -40,11 +40,13 @@ func causeOf(err error) string {
 	return causeErrors
 }
 
+// probeTimedOut reports whether a probe failed because placed, the driver or Cassandra stopped waiting.
 func probeTimedOut(err error) bool {
 	if code, answered := errorCode(err); answered {
 		return code == gocql.ErrCodeReadTimeout || code == gocql.ErrCodeWriteTimeout
 	}
-	if errors.Is(err, gocql.ErrNoConnections) { // it failed at once, even if the attempt to connect had timed out
+	// Without a connection, the probe failed at once. But its error may also wrap the timeout of an earlier dial.
+	if errors.Is(err, gocql.ErrNoConnections) {
 		return false
 	}
 	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, gocql.ErrTimeoutNoResponse)

@@ -9,46 +9,76 @@ import (
 	"github.com/gocql/gocql"
 )
 
+// This file uses three words for hosts:
+//
+//   - A host is healthy if its last probe succeeded, and it is not suspected.
+//   - A host is suspected from the moment that it is blamed for a failure or for slowness, until its probation ends.
+//   - A host is new until its first probe has succeeded.
+//
+// A suspected host is avoided: requests go there only if no other host has a connection. If no host is healthy, no
+// host is avoided, because the others are no better.
+
 const (
-	// A probe is slow if it takes slowFactor times as long as those of the other hosts, and slowMargin more.
+	// A probe is slow if it takes longer than slowFactor times the other hosts' latency, plus slowMargin.
 	slowFactor = 3
 	slowMargin = 100 * time.Millisecond
-	// A host is avoided after slowProbesMax slow probes within slowWindow. Fewer may be garbage collections.
-	slowProbesMax = 3
+	// A host is blamed if it is slow in slowRoundsMax rounds of probes within slowWindow.
+	// Fewer slow rounds may come from pauses for garbage collection.
+	slowRoundsMax = 3
 	slowWindow    = 5 * time.Second
-	// stalledAfter is the duration from which a single slow probe is enough.
+	// A host is blamed at once if a slow probe takes stalledAfter or longer.
 	stalledAfter = 1500 * time.Millisecond
-	// probation is how long an avoided host must work before it is used again, so that a flapping host stays avoided.
+	// probation is how long a host stays suspected after it was last blamed. So a host that fails again and again
+	// stays avoided.
 	probation = 10 * time.Second
 )
 
 // hostRecord is what probes and requests have shown about one host.
 type hostRecord struct {
-	probingSince  time.Time     // zero if no probe is running
-	lastProbeTook time.Duration // by the last probe that has ended
-	lastProbeErr  error         // of that probe
+	probingSince  time.Time     // the start of the running probe; zero if none is running
+	lastProbeTook time.Duration // the duration of the last probe that has ended
+	lastProbeErr  error         // the result of that probe
 	everPassed    bool          // some probe has succeeded
-	slowAt        []time.Time   // when probes were found slow, within slowWindow
+	slowAt        []time.Time   // the recent rounds in which the host was slow
 
 	cause    string    // why the host is suspected; empty if it is not
 	blamedAt time.Time // the start of its probation
 }
+
+func (r *hostRecord) isProbing() bool   { return !r.probingSince.IsZero() }
+func (r *hostRecord) isSuspected() bool { return r.cause != "" }
 
 // works reports whether the host's last probe succeeded.
 func (r *hostRecord) works() bool { return r.everPassed && r.lastProbeErr == nil }
 
 // latency is the duration of the last probe, or of the running probe if that is already longer.
 func (r *hostRecord) latency(now time.Time) time.Duration {
-	if r.probingSince.IsZero() {
+	if !r.isProbing() {
 		return r.lastProbeTook
 	}
 	return max(r.lastProbeTook, now.Sub(r.probingSince))
 }
 
-func (r *hostRecord) blame(now time.Time, cause string) { r.cause, r.blamedAt = cause, now }
+// blame makes the host suspected, and starts its probation anew.
+func (r *hostRecord) blame(now time.Time, cause string) {
+	r.cause = cause
+	r.blamedAt = now
+}
 
-// hostJudge decides which hosts to avoid. It judges durations only against those of the other hosts, so a ring that is
-// busy everywhere has no suspect. It reads no clock and does no I/O.
+// blameKeepingCause is like blame, but a host that is suspected already keeps its cause.
+func (r *hostRecord) blameKeepingCause(now time.Time, cause string) {
+	r.blame(now, cmp.Or(r.cause, cause))
+}
+
+// recordSlowRound notes that the host is slow now. It returns in how many rounds the host was slow within slowWindow.
+func (r *hostRecord) recordSlowRound(now time.Time) int {
+	r.slowAt = slices.DeleteFunc(r.slowAt, func(at time.Time) bool { return now.Sub(at) > slowWindow })
+	r.slowAt = append(r.slowAt, now)
+	return len(r.slowAt)
+}
+
+// hostJudge decides which hosts to avoid. It judges a host's latency only against that of the other hosts. So if the
+// whole ring is busy, no host counts as slow. hostJudge reads no clock and does no I/O. avoidPolicy.mu guards it.
 type hostJudge map[*gocql.HostInfo]*hostRecord
 
 // setHosts adds new hosts, and forgets those that have left the ring.
@@ -68,7 +98,7 @@ func (j hostJudge) setHosts(hosts []*gocql.HostInfo) {
 // startProbes returns the hosts to probe now. A host has one probe at a time.
 func (j hostJudge) startProbes(now time.Time) (due []*gocql.HostInfo) {
 	for host, r := range j {
-		if r.probingSince.IsZero() {
+		if !r.isProbing() {
 			r.probingSince = now
 			due = append(due, host)
 		}
@@ -76,13 +106,15 @@ func (j hostJudge) startProbes(now time.Time) (due []*gocql.HostInfo) {
 	return due
 }
 
-// probeEnded records the result of a probe. A timeout is left to review, because all hosts may be as slow.
+// probeEnded records the result of a probe, and blames the host for any error but a timeout. All hosts may be timing
+// out, so review first compares such a host with the others.
 func (j hostJudge) probeEnded(now time.Time, host *gocql.HostInfo, err error) {
 	r := j[host]
-	if r == nil || r.probingSince.IsZero() {
+	if r == nil || !r.isProbing() {
 		return
 	}
-	r.lastProbeTook, r.lastProbeErr = now.Sub(r.probingSince), err
+	r.lastProbeTook = now.Sub(r.probingSince)
+	r.lastProbeErr = err
 	r.probingSince = time.Time{}
 	if err == nil {
 		r.everPassed = true
@@ -91,67 +123,81 @@ func (j hostJudge) probeEnded(now time.Time, host *gocql.HostInfo, err error) {
 	}
 }
 
-// requestFailed blames a host for an error that points at it. Cassandra's own timeouts do not, because contention
-// causes them too. Nor does the disk guardrail: every coordinator refuses a write if any replica is too full.
+// requestFailed blames a host for a failed request, if the error shows that this host is at fault.
+//
+// Most errors do not show that. Cassandra also reports a timeout if conditional writes compete for a partition.
+// And if the disk of one replica is too full, every coordinator refuses the write.
 func (j hostJudge) requestFailed(now time.Time, host *gocql.HostInfo, err error) {
 	r := j[host]
 	if r == nil {
 		return
 	}
 	code, answered := errorCode(err)
-	unavailable := answered && code == gocql.ErrCodeUnavailable
-	_, typical, found := j.othersLatency(now, r)
-	othersAreQuick := found && muchSlower(stalledAfter, typical)
-	overwhelmed := errors.Is(err, gocql.ErrTimeoutNoResponse) || causeOf(err) == causeOverloaded
-	if unavailable || overwhelmed && othersAreQuick {
-		r.blame(now, cmp.Or(r.cause, causeOf(err)))
+	seesTooFewReplicas := answered && code == gocql.ErrCodeUnavailable
+	cannotKeepUp := errors.Is(err, gocql.ErrTimeoutNoResponse) || causeOf(err) == causeOverloaded
+	if seesTooFewReplicas || (cannotKeepUp && j.othersAreQuick(now, r)) {
+		r.blameKeepingCause(now, causeOf(err))
 	}
 }
 
-// review compares the hosts and ends probations. Call it once for each round of probes.
+// othersAreQuick reports whether the other hosts are so quick that a stalled host would count as slow beside them.
+func (j hostJudge) othersAreQuick(now time.Time, except *hostRecord) bool {
+	_, median, found := j.othersLatency(now, except)
+	return found && muchSlower(stalledAfter, median)
+}
+
+// review blames the slow hosts, and ends probations. Call it once for each round of probes.
 func (j hostJudge) review(now time.Time) {
 	for _, r := range j {
-		j.compare(now, r)
+		if r.lastProbeErr != nil {
+			j.reviewFailedProbe(now, r)
+		} else {
+			j.reviewLatency(now, r)
+		}
 	}
-	needed := !j.anyHealthy() // a host on probation is better than none
+	noneHealthy := !j.anyHealthy() // probations then end early, because a host that works again is better than none
 	for _, r := range j {
-		answered := r.works() && r.probingSince.IsZero()
-		if answered && (needed || now.Sub(r.blamedAt) >= probation) {
+		recovered := r.works() && !r.isProbing() // a probe that is still running may be stuck
+		probationOver := noneHealthy || now.Sub(r.blamedAt) >= probation
+		if recovered && probationOver {
 			r.cause = ""
 		}
 	}
 }
 
-// compare blames a host whose probes take much longer than those of the others.
-func (j hostJudge) compare(now time.Time, r *hostRecord) {
-	fastest, typical, found := j.othersLatency(now, r)
+// reviewFailedProbe judges a host whose last probe failed, provided that another host works. A suspected host is
+// blamed again. Any other host has only timed out, and is blamed if some host answers much faster.
+func (j hostJudge) reviewFailedProbe(now time.Time, r *hostRecord) {
+	fastest, _, found := j.othersLatency(now, r)
 	if !found {
 		return
 	}
-	latency := r.latency(now)
-	if r.lastProbeErr != nil {
-		if r.cause != "" || muchSlower(latency, fastest) {
-			r.blame(now, causeOf(r.lastProbeErr))
-		}
-		return
-	}
-	if !muchSlower(latency, typical) {
-		return
-	}
-	r.slowAt = slices.DeleteFunc(r.slowAt, func(at time.Time) bool { return now.Sub(at) > slowWindow })
-	r.slowAt = append(r.slowAt, now)
-	if r.cause == "" && latency < stalledAfter && len(r.slowAt) < slowProbesMax {
-		return
-	}
-	if muchSlower(r.lastProbeTook, typical) {
-		r.blame(now, causeSlow)
-	} else { // the running probe will tell more
-		r.blame(now, cmp.Or(r.cause, causeSilent))
+	if r.isSuspected() || muchSlower(r.latency(now), fastest) {
+		r.blame(now, causeOf(r.lastProbeErr))
 	}
 }
 
-// othersLatency returns the lowest and the median latency of the other hosts, except those whose last probe failed.
-func (j hostJudge) othersLatency(now time.Time, except *hostRecord) (fastest, typical time.Duration, found bool) {
+// reviewLatency blames a host whose probes take much longer than those of the other hosts.
+func (j hostJudge) reviewLatency(now time.Time, r *hostRecord) {
+	latency := r.latency(now)
+	_, median, found := j.othersLatency(now, r)
+	if !found || !muchSlower(latency, median) {
+		return
+	}
+	slowRounds := r.recordSlowRound(now)
+	mayBeShortPause := latency < stalledAfter && slowRounds < slowRoundsMax
+	if mayBeShortPause && !r.isSuspected() {
+		return
+	}
+	if muchSlower(r.lastProbeTook, median) {
+		r.blame(now, causeSlow)
+	} else { // only the running probe is slow, and the host may never answer it
+		r.blameKeepingCause(now, causeSilent)
+	}
+}
+
+// othersLatency returns the lowest and the median latency of the other hosts that work. found is false if none works.
+func (j hostJudge) othersLatency(now time.Time, except *hostRecord) (fastest, median time.Duration, found bool) {
 	var latencies []time.Duration
 	for _, r := range j {
 		if r != except && r.works() {
@@ -167,20 +213,21 @@ func (j hostJudge) othersLatency(now time.Time, except *hostRecord) (fastest, ty
 
 func muchSlower(latency, than time.Duration) bool { return latency > slowFactor*than+slowMargin }
 
-// anyHealthy reports whether some host works and is not suspected. If none does, no host is avoided.
+// anyHealthy reports whether some host works and is not suspected.
 func (j hostJudge) anyHealthy() bool {
 	for _, r := range j {
-		if r.works() && r.cause == "" {
+		if r.works() && !r.isSuspected() {
 			return true
 		}
 	}
 	return false
 }
 
-// comesLast reports whether requests should go to other hosts. A new host has to pass a probe first.
+// comesLast reports whether requests should try the other hosts first. That holds for avoided hosts and for new hosts.
 func (j hostJudge) comesLast(host *gocql.HostInfo) bool {
 	r := j[host]
-	return (r == nil || !r.everPassed || r.cause != "") && j.anyHealthy()
+	isNew := r == nil || !r.everPassed
+	return (isNew || r.isSuspected()) && j.anyHealthy()
 }
 
 // cause returns why a host is avoided, or "" if it is not.

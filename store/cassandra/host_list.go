@@ -13,18 +13,24 @@ import (
 // readyPoll is how often a new session checks whether its hosts have connected.
 const readyPoll = 2 * time.Millisecond
 
-// hostList is the policy that the driver talks to. It collects the hosts that the driver finds, and lets a request
-// choose one with onHost. It leaves other requests to the wrapped policy.
+// hostList keeps a list of the ring's hosts, and lets a request choose its host with onHost.
 //
-// The driver asks one host for all of them. Our own queries could reach different hosts. Each omits itself from its
-// peers. One host could then be missed and another counted twice.
+// The driver tells only its host selection policy which hosts it has found, so hostList is such a policy. It wraps
+// avoidPolicy, which picks the hosts for all other requests.
+//
+// Reading the ring ourselves would take two queries, system.local and system.peers. They could reach different hosts,
+// and we would then miss one host and count another twice.
 type hostList struct {
 	gocql.HostSelectionPolicy
 
 	addresses *addressBook
 
-	changeMu sync.Mutex               // orders changes of the wrapped policy, which may do I/O; guards removed
-	removed  map[*gocql.HostInfo]bool // the driver adds a host after dialling it, even if it was removed meanwhile
+	// changeMu is held throughout AddHost and RemoveHost, and guards removed. It is separate from mu, because the
+	// wrapped policy may do I/O in those calls. Take it before mu.
+	changeMu sync.Mutex
+	// removed lets AddHost ignore a late call. The driver adds a host when a dial ends, even if it has removed the
+	// host meanwhile.
+	removed map[*gocql.HostInfo]bool
 
 	mu        sync.Mutex                 // guards what follows
 	hosts     map[string]*gocql.HostInfo // by host ID
@@ -65,23 +71,26 @@ func (l *hostList) RemoveHost(host *gocql.HostInfo) {
 	l.mu.Unlock()
 	l.addresses.forgetFailure(host)
 	l.HostSelectionPolicy.RemoveHost(host)
-	// The driver's policies tell hosts apart by IP address, so they have ignored a successor at the same address.
+	// A new host may have replaced this host at the same IP address. The driver's policies compare hosts by address,
+	// so they ignored the new host as a duplicate. Add it again.
 	for _, other := range l.all() {
-		if other.Equal(host) {
+		if other.Equal(host) { // compares the addresses
 			l.HostSelectionPolicy.AddHost(other)
 		}
 	}
 }
 
-// HostUp implements gocql.HostStateNotifier. The wrapped policy need not know, see neverDown.
+// HostUp implements gocql.HostStateNotifier. It does not tell the wrapped policy, for which every host is always up.
+// See neverDown.
 func (l *hostList) HostUp(host *gocql.HostInfo) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.connected[host.HostID()] = true
 }
 
-// Ready implements gocql.ReadyPolicy. A new session asks whenever a host has connected or failed to. The other hosts
-// then get shortTimeout, and not the whole timeout.
+// Ready implements gocql.ReadyPolicy. While a session opens, the driver calls Ready whenever a host has connected or
+// failed to connect. Ready waits up to shortTimeout for the remaining hosts, and reports whether any host is connected.
+// So a frozen host delays the start only by shortTimeout, and not by Config.Timeout.
 func (l *hostList) Ready() bool {
 	deadline := time.Now().Add(shortTimeout)
 	for {
@@ -93,6 +102,7 @@ func (l *hostList) Ready() bool {
 	}
 }
 
+// countConnections returns how many hosts have connected, and how many have neither connected nor failed yet.
 func (l *hostList) countConnections() (connected, connecting int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -115,13 +125,14 @@ func (l *hostList) all() []*gocql.HostInfo {
 
 // countByDataCentre returns the number of hosts of each data centre.
 func (l *hostList) countByDataCentre() map[string]int {
-	nodes := map[string]int{}
+	hosts := map[string]int{}
 	for _, host := range l.all() {
-		nodes[host.DataCenter()]++
+		hosts[host.DataCenter()]++
 	}
-	return nodes
+	return hosts
 }
 
+// hostKey is the context key of onHost.
 type hostKey struct{}
 
 // onHost returns a context whose requests go to that host only.

@@ -11,7 +11,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// failuresKept is how many failed requests are remembered with their hosts. The error of an older one names no host.
+// failuresKept is how many failed requests avoidPolicy remembers. The driver's errors do not say which host failed, so
+// driverSession.withHost looks that up here. If a failure is already forgotten, its error names no host.
 const failuresKept = 64
 
 // avoidPolicy tries faulty hosts last. The driver sends all requests for a partition to its first replica, as long as
@@ -35,19 +36,19 @@ func newAvoidPolicy(p gocql.HostSelectionPolicy) *avoidPolicy {
 // end. The driver goes on to the next host only if it has no connection, so it never sends a request twice.
 func (a *avoidPolicy) Pick(q gocql.ExecutableQuery) gocql.NextHost {
 	next := a.HostSelectionPolicy.Pick(q)
-	var last []gocql.SelectedHost
+	var postponed []gocql.SelectedHost
 	return func() gocql.SelectedHost {
 		for host := next(); host != nil; host = next() {
 			if !a.comesLast(host.Info()) {
 				return reportingHost{host, a}
 			}
-			last = append(last, host)
+			postponed = append(postponed, host)
 		}
-		if len(last) == 0 {
+		if len(postponed) == 0 {
 			return nil
 		}
-		host := last[0]
-		last = last[1:]
+		host := postponed[0]
+		postponed = postponed[1:]
 		return reportingHost{host, a}
 	}
 }
@@ -60,7 +61,7 @@ func (a *avoidPolicy) comesLast(host *gocql.HostInfo) bool {
 
 // startRound judges the probes so far, and returns which of the ring's hosts to probe next.
 func (a *avoidPolicy) startRound(hosts []*gocql.HostInfo) []*gocql.HostInfo {
-	if len(hosts) == 1 { // there is nothing to choose
+	if len(hosts) == 1 { // requests have no other host to go to, so probes would be useless
 		hosts = nil
 	}
 	a.mu.Lock()
@@ -78,16 +79,16 @@ func (a *avoidPolicy) probeEnded(host *gocql.HostInfo, err error) {
 }
 
 // verdict returns why a host is avoided, or "" if it is not, and the error of its last probe.
-func (a *avoidPolicy) verdict(host *gocql.HostInfo) (cause string, err error) {
+func (a *avoidPolicy) verdict(host *gocql.HostInfo) (cause string, probeErr error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if r := a.judge[host]; r != nil {
-		err = r.lastProbeErr
+		probeErr = r.lastProbeErr
 	}
-	return a.judge.cause(host), err
+	return a.judge.cause(host), probeErr
 }
 
-// avoided returns the value of store.Health.Avoided.
+// avoided lists the avoided hosts, sorted by address.
 func (a *avoidPolicy) avoided() []store.AvoidedHost {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -101,6 +102,7 @@ func (a *avoidPolicy) avoided() []store.AvoidedHost {
 	return list
 }
 
+// requestFailed tells the judge about a failed request, and remembers the host for hostThatFailedWith.
 func (a *avoidPolicy) requestFailed(host *gocql.HostInfo, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -111,8 +113,8 @@ func (a *avoidPolicy) requestFailed(host *gocql.HostInfo, err error) {
 	}
 }
 
-// hostThatFailedWith returns the address of the host that last failed with err. It compares messages, because some of the
-// driver's errors are not comparable.
+// hostThatFailedWith returns the address of the host that last failed with err. It compares messages, because some of
+// the driver's errors are not comparable.
 func (a *avoidPolicy) hostThatFailedWith(err error) (address string, found bool) {
 	message := err.Error()
 	a.mu.Lock()
@@ -125,13 +127,14 @@ func (a *avoidPolicy) hostThatFailedWith(err error) (address string, found bool)
 	return "", false
 }
 
-// reportingHost reports errors to its policy.
+// reportingHost is a picked host that reports the failure of its request to avoidPolicy.
 type reportingHost struct {
 	gocql.SelectedHost
 	policy *avoidPolicy
 }
 
-// Mark implements gocql.SelectedHost. The driver passes nil if the caller's context has ended.
+// Mark implements gocql.SelectedHost. The driver calls it with the result of the request. If the caller has cancelled
+// the request, the driver passes nil.
 func (h reportingHost) Mark(err error) {
 	h.SelectedHost.Mark(err)
 	if err != nil {

@@ -14,34 +14,39 @@ import (
 )
 
 const (
-	// Rounds of probes are roundPauseMin apart, plus a random part of roundPauseJitter. A fixed period could keep missing the
-	// pauses of a host that stalls periodically.
+	// The pause between two rounds of probes is roundPauseMin, plus a random time of up to roundPauseJitter.
+	// With a fixed pause, the probes could keep missing a host that stalls periodically.
 	roundPauseMin    = 800 * time.Millisecond
 	roundPauseJitter = 400 * time.Millisecond
-	// probeTimeout bounds a probe. It outlasts Cassandra's own timeout, which tells a cut-off host from a silent one.
+	// probeTimeout is longer than Cassandra's own timeout. So a host that cannot reach the other hosts has the time to
+	// say so, and is not mistaken for a host that does not answer.
 	probeTimeout = TimeoutDefault
 )
 
 // hostProber probes all hosts in the background, so that no player's request has to find out whether a host works.
+// A probe is one read through one host, see Store.probeHost. A round starts a probe for each host.
 type hostProber struct {
 	policy *avoidPolicy
 	hosts  func() []*gocql.HostInfo
 	probe  func(context.Context, *gocql.HostInfo) error
 	log    *slog.Logger
 
-	logged  []*gocql.HostInfo // the hosts that the log calls avoided
+	// loggedAvoided has the hosts that were logged as avoided, and not yet as used again. Only round uses it,
+	// and rounds never start concurrently.
+	loggedAvoided []*gocql.HostInfo
+
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
 
-// start probes until stop is called. It returns when one host has passed its probe, all have failed, or ctx ends. So
-// even the first request goes to a host that works.
+// start begins the probing, which goes on until stop is called. start waits until one host has passed its probe, all
+// hosts have failed, or ctx ends. So even the first request goes to a host that works.
 func (p *hostProber) start(ctx context.Context) {
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	p.cancel = cancel
-	results := p.round(background)
+	results, probes := p.round(background)
 	p.running.Go(func() { p.run(background) })
-	for range cap(results) {
+	for range probes {
 		select {
 		case err := <-results:
 			if err == nil {
@@ -69,8 +74,9 @@ func (p *hostProber) run(ctx context.Context) {
 	}
 }
 
-// round starts its probes together, so that they meet the same load. The channel's capacity is their number.
-func (p *hostProber) round(ctx context.Context) <-chan error {
+// round starts the probes that are due. They start together, so that they meet the same load.
+// It returns a channel that receives the result of each probe, and the number of probes.
+func (p *hostProber) round(ctx context.Context) (<-chan error, int) {
 	hosts := p.hosts()
 	due := p.policy.startRound(hosts)
 	p.logChanges(hosts)
@@ -84,38 +90,44 @@ func (p *hostProber) round(ctx context.Context) <-chan error {
 			results <- err
 		})
 	}
-	return results
+	return results, len(due)
 }
 
+// logChanges logs one line when a host becomes avoided, and one line when the host works again.
 func (p *hostProber) logChanges(hosts []*gocql.HostInfo) {
-	var logged []*gocql.HostInfo
+	var loggedAvoided []*gocql.HostInfo
 	for _, host := range hosts {
-		cause, err := p.policy.verdict(host)
-		known := slices.Contains(p.logged, host)
+		cause, probeErr := p.policy.verdict(host)
+		isAvoided := cause != ""
+		wasLogged := slices.Contains(p.loggedAvoided, host)
+		// If all hosts fail, none is avoided. So a host has recovered only if its probe has also succeeded.
+		recovered := !isAvoided && probeErr == nil
 		switch {
-		case known && cause == "" && err == nil:
+		case wasLogged && recovered:
 			p.log.Info("using a Cassandra host again", "host", host.ConnectAddressAndPort())
-		case known:
-			logged = append(logged, host)
-		case cause != "":
+		case wasLogged:
+			loggedAvoided = append(loggedAvoided, host)
+		case isAvoided:
 			details := []any{"host", host.ConnectAddressAndPort(), "cause", cause}
-			if err != nil {
-				details = append(details, "error", oneLine(err.Error()))
+			if probeErr != nil {
+				details = append(details, "error", oneLine(probeErr.Error()))
 			}
 			p.log.Warn("avoiding a Cassandra host", details...)
-			logged = append(logged, host)
+			loggedAvoided = append(loggedAvoided, host)
 		}
 	}
-	p.logged = logged
+	p.loggedAvoided = loggedAvoided
 }
 
-// hostProbeRead counts, so that the answer has the host's time although no row matches.
+// hostProbeRead reads the host's clock. count(*) makes Cassandra return a row although no row matches the key.
 const hostProbeRead = "SELECT count(*), currentTimestamp() FROM KEYSPACE.board WHERE id = ?"
 
-// probeHost makes a serial read through one host. Like a commit, that needs the fastest quorum of replicas and their
-// commit logs. A plain read asks only some replicas, so a frozen replica would make a healthy host look slow.
+// probeHost makes a serial read through one host, and checks the host's clock.
 //
-// The row does not exist. Its key differs for each store and host, so that probes contend with nothing.
+// Like a commit, a serial read asks all replicas, and needs only the fastest quorum and their commit logs. A plain read
+// asks only some replicas. If one of those were frozen, a healthy host would look slow.
+//
+// The row does not exist. Its key differs for each store and host, so that a probe competes with no other request.
 func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	key := fmt.Sprintf("probe %x %s", s.probeID, host.HostID())
 	var rows int64
@@ -126,8 +138,9 @@ func (s *Store) probeHost(ctx context.Context, host *gocql.HostInfo) error {
 	if err == nil {
 		return s.clocks.check(host.HostID(), sent, hostTime, time.Now())
 	}
-	if cause := s.session.addresses.failure(host); cause != nil && errors.Is(err, gocql.ErrNoConnections) {
-		return fmt.Errorf("%w: %w", err, cause)
+	connectErr := s.session.addresses.failure(host)
+	if errors.Is(err, gocql.ErrNoConnections) && connectErr != nil {
+		return fmt.Errorf("%w: %w", err, connectErr)
 	}
 	return err
 }

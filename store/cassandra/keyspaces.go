@@ -12,6 +12,7 @@ import (
 )
 
 const (
+	// boardKeyspaceList finds the keyspaces of placed by a column that is typical of its table board.
 	boardKeyspaceList = "SELECT keyspace_name FROM system_schema.columns " +
 		"WHERE table_name = 'board' AND column_name = 'created_at_ms' ALLOW FILTERING"
 	boardIdentityRead = "SELECT epoch, created_at_ms FROM KEYSPACE.board WHERE id = ?"
@@ -26,11 +27,12 @@ type OtherBoard struct {
 }
 
 // OtherBoards returns the boards in the other keyspaces, sorted by keyspace. It reads one row of each.
-func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) {
+func (s *Store) OtherBoards(ctx context.Context) ([]OtherBoard, error) {
 	var keyspaces []string
 	err := s.request(ctx, requestKind{op: opMeta}, "list the keyspaces", func() error {
 		rows := s.query(ctx, boardKeyspaceList).Consistency(gocql.One).Iter()
-		for name := ""; rows.Scan(&name); {
+		var name string
+		for rows.Scan(&name) {
 			if name != s.keyspace && keyspaceName.MatchString(name) {
 				keyspaces = append(keyspaces, name)
 			}
@@ -41,8 +43,10 @@ func (s *Store) OtherBoards(ctx context.Context) (boards []OtherBoard, _ error) 
 		return nil, err
 	}
 	slices.Sort(keyspaces)
+	var boards []OtherBoard
 	for _, keyspace := range keyspaces {
-		if b := s.readOtherBoard(ctx, keyspace); !errors.Is(b.Err, store.ErrNotFound) {
+		b := s.readOtherBoard(ctx, keyspace)
+		if !errors.Is(b.Err, store.ErrNotFound) { // a keyspace can have the tables, but no board yet
 			boards = append(boards, b)
 		}
 	}
@@ -54,7 +58,7 @@ func (s *Store) readOtherBoard(ctx context.Context, keyspace string) OtherBoard 
 	var epoch int64
 	stmt := strings.Replace(boardIdentityRead, "KEYSPACE", keyspace, 1)
 	b.Err = s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
-		return s.query(ctx, stmt, boardID).Consistency(s.quorum()).Scan(&epoch, &b.CreatedAtMs)
+		return s.query(ctx, stmt, boardID).Consistency(s.quorumLevel()).Scan(&epoch, &b.CreatedAtMs)
 	})
 	b.Epoch = uint64(epoch)
 	return b

@@ -14,30 +14,35 @@ import (
 
 // A restore fills a keyspace in three steps: BeginRestore, Load for each part, and FinishRestore.
 //
-// Every write is conditional, like a commit, and a part is large enough to make that cheap. So the timestamps come from Paxos, and no clock
-// can put a loaded row after a later commit. The conditions also skip what an interrupted restore has written. And they keep a second
-// restore that runs late from changing a board that is served already.
+// The batches of a restore are conditional, like commits. That is cheap, because each part is large. It has three uses:
+//
+//   - The timestamps come from Paxos, so no wrong clock can make a loaded row hide a later commit.
+//   - A restore that resumes skips the parts that are there already.
+//   - If two restores run at once, the slower one cannot change the board after the faster one has finished.
 
-// formatRestoring is the format of a board whose restore has not finished. Every release refuses to serve a format that it does not know.
-// In that row, epoch identifies the backup, and created_at_ms is the backup's time.
-const formatRestoring = -2 // probe needs -1 to be no board's format
+// formatRestoring is the board's format number until FinishRestore. No release serves a board with this format.
+// Meanwhile, the column epoch holds the backup's ID, and created_at_ms holds the backup's time.
+const formatRestoring = -2 // -1 is formatImpossible
 
 const (
-	boardPublish = "UPDATE KEYSPACE.board SET format = ?, epoch = ?, shards = ?, data_centre = ?, created_at_ms = ?, serial_consistency = ? " +
+	boardPublish = "UPDATE KEYSPACE.board " +
+		"SET format = ?, epoch = ?, shards = ?, data_centre = ?, created_at_ms = ?, serial_consistency = ? " +
 		"WHERE id = ? IF format = ? AND epoch = ?"
 	shardRowLoad = shardRowWrite + " IF head_version = null"
 )
 
 var _ store.Loader = (*Store)(nil)
 
-// BeginRestore reserves an empty keyspace for the backup with this ID, which was made at atMs. It also succeeds if an earlier restore of the
-// same backup was interrupted. The error wraps store.ErrExists if the keyspace has a board, and store.ErrRestoring if it has a part of another backup.
+// BeginRestore reserves an empty keyspace for the backup with this ID, which was made at atMs. It also succeeds if an
+// earlier restore of the same backup was interrupted. The error wraps store.ErrExists if the keyspace has a board,
+// and store.ErrRestoring if it has a part of another backup.
 func (s *Store) BeginRestore(ctx context.Context, id uint64, atMs int64) error {
 	marker := store.Meta{Format: formatRestoring, Epoch: id, DataCentre: s.dataCentre, CreatedAtMs: atMs}
 	if err := s.Create(ctx, marker); !errors.Is(err, store.ErrExists) {
 		return err
 	}
-	switch found, err := s.readMeta(ctx); {
+	found, err := s.readMeta(ctx)
+	switch {
 	case err != nil:
 		return err
 	case found.Format != formatRestoring:
@@ -49,20 +54,24 @@ func (s *Store) BeginRestore(ctx context.Context, id uint64, atMs int64) error {
 }
 
 func (s *Store) restoringError(marker store.Meta) error {
-	return fmt.Errorf("cassandra: %w: keyspace %s has a part of the backup from %s. Run placed restore with that backup again, or drop the keyspace",
-		store.ErrRestoring, s.keyspace, time.UnixMilli(marker.CreatedAtMs).UTC().Format(time.DateTime+" MST"))
+	backupTime := time.UnixMilli(marker.CreatedAtMs).UTC().Format(time.DateTime + " MST")
+	return fmt.Errorf("cassandra: %w: keyspace %s has a part of the backup from %s. "+
+		"Run placed restore with that backup again, or drop the keyspace", store.ErrRestoring, s.keyspace, backupTime)
 }
 
-// FinishRestore gives the board its description. From then on, nodes can serve it.
-// If upgraded is set, the same write does what ExcludeOldReleases does, so that no node of 0.2.0 can start in between.
+// FinishRestore replaces the marker that BeginRestore wrote with the board's description m. From then on, nodes can
+// serve the board. upgraded says that the backup has data that release 0.2.0 would misread. The same write then sets
+// store.FormatUpgraded, so that 0.2.0 never gets a chance to open the board. See ExcludeOldReleases.
 func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgraded bool) error {
 	if upgraded {
 		m.Format = store.FormatUpgraded
 	}
 	var applied bool
 	err := s.request(ctx, requestKind{op: opCreate}, "finish the restore", func() (err error) {
-		applied, err = s.query(ctx, boardPublish, m.Format, int64(m.Epoch), m.Shards, s.dataCentre, m.CreatedAtMs, s.serial.String(),
-			boardID, formatRestoring, int64(id)).MapScanCAS(map[string]any{})
+		query := s.query(ctx, boardPublish,
+			m.Format, int64(m.Epoch), m.Shards, s.dataCentre, m.CreatedAtMs, s.serial.String(),
+			boardID, formatRestoring, int64(id))
+		applied, err = query.MapScanCAS(map[string]any{})
 		return err
 	})
 	if err == nil && !applied {
@@ -74,50 +83,74 @@ func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgr
 // Load implements store.Loader.
 func (s *Store) Load(ctx context.Context, part *store.Part) error {
 	p := part.Partition
-	opensBlock := p.Class == store.ClassBlock && part.Head.Version == uint64(len(part.Rows))
 	var applied bool
 	err := s.request(ctx, requestKind{opCommit, p.Class}, "load "+p.String(), func() (err error) {
-		if opensBlock {
-			err = s.registerBlock(ctx, board.BlockID(p.Index))
+		if isFirstPartOfBlock(part) {
+			if err := s.registerBlock(ctx, board.BlockID(p.Index)); err != nil {
+				return err
+			}
 		}
-		if err == nil {
-			applied, err = s.executeBatch(s.partBatch(ctx, part), make([]any, notAppliedColumns(p))...)
-		}
+		applied, err = s.executeBatch(s.partBatch(ctx, part), ignoredColumns(p)...)
 		return err
 	})
-	if err == nil && opensBlock {
-		s.markHasCommits(ctx, board.BlockID(p.Index))
-	}
-	if err != nil || applied || !p.IsJournal() {
+	if err != nil {
 		return err
 	}
-	head, err := s.Head(ctx, p)
-	if err == nil && head.Version < part.Head.Version {
-		err = fmt.Errorf("cassandra: load %s: %w: it ends at version %d, which this restore has not written", p, store.ErrCorrupt, head.Version)
+	if isFirstPartOfBlock(part) {
+		s.markHasCommits(ctx, board.BlockID(p.Index))
 	}
-	return err
+	if !applied && p.IsJournal() {
+		return s.checkAlreadyLoaded(ctx, part)
+	}
+	return nil
 }
 
-// partBatch makes the batch of a part. Its condition fails if the part is there already.
+func isFirstPartOfBlock(part *store.Part) bool {
+	return part.Partition.Class == store.ClassBlock && versionBefore(part) == 0
+}
+
+// versionBefore returns the version that a journal has before the part is loaded. Each row is one version.
+func versionBefore(part *store.Part) uint64 { return part.Head.Version - uint64(len(part.Rows)) }
+
+// checkAlreadyLoaded checks that Cassandra refused a journal's part only because the journal has that part already.
+func (s *Store) checkAlreadyLoaded(ctx context.Context, part *store.Part) error {
+	head, err := s.Head(ctx, part.Partition)
+	if err != nil {
+		return err
+	}
+	if head.Version < part.Head.Version {
+		return fmt.Errorf("cassandra: load %s: %w: it ends at version %d, which this restore has not written",
+			part.Partition, store.ErrCorrupt, head.Version)
+	}
+	return nil
+}
+
+// partBatch builds the conditional batch of a part.
 func (s *Store) partBatch(ctx context.Context, part *store.Part) *gocql.Batch {
-	p, rows := part.Partition, part.Rows
-	if p.IsJournal() || part.Head.Version != 0 {
-		previous := uint64(0) // a shard gets its only head
-		if p.IsJournal() {
-			previous = part.Head.Version - uint64(len(rows))
-		}
-		return s.commitBatch(ctx, &store.Commit{Partition: p, Head: part.Head, Rows: rows}, previous)
+	commit := &store.Commit{Partition: part.Partition, Head: part.Head, Rows: part.Rows}
+	switch {
+	case part.Partition.IsJournal():
+		return s.commitBatch(ctx, commit, versionBefore(part))
+	case part.Head.Version != 0: // only the last part of a shard has a head, so the shard is still at version 0
+		return s.commitBatch(ctx, commit, 0)
+	}
+	return s.headlessPartBatch(ctx, part)
+}
+
+// headlessPartBatch builds the batch for claims, or for a part of a shard other than the last part.
+// One condition guards a whole batch, so only the last row has one: the claim, or the shard's head, must not exist yet.
+func (s *Store) headlessPartBatch(ctx context.Context, part *store.Part) *gocql.Batch {
+	conditionalWrite := shardRowLoad
+	if part.Partition.Class == store.ClassClaims {
+		conditionalWrite = claimInsert
 	}
 	b := s.newBatch(ctx)
-	for i, row := range rows {
+	for i, row := range part.Rows {
 		stmt := shardRowWrite
-		switch isLast := i == len(rows)-1; {
-		case isLast && p.Class == store.ClassClaims:
-			stmt = claimInsert
-		case isLast:
-			stmt = shardRowLoad
+		if i == len(part.Rows)-1 {
+			stmt = conditionalWrite
 		}
-		b.Query(s.withKeyspace(stmt), notNull(row.Value), int(p.Index), row.Key)
+		b.Query(s.withKeyspace(stmt), notNull(row.Value), int(part.Partition.Index), row.Key)
 	}
 	return b
 }

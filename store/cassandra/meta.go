@@ -8,28 +8,33 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
+// The only row of the table board holds the board's description, store.Meta, and its serial consistency.
 const (
-	boardRead              = "SELECT format, epoch, shards, data_centre, created_at_ms FROM KEYSPACE.board WHERE id = ?"
-	boardInsert            = "INSERT INTO KEYSPACE.board (id, format, epoch, shards, data_centre, created_at_ms, serial_consistency) VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
-	formatWrite            = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
+	boardRead   = "SELECT format, epoch, shards, data_centre, created_at_ms FROM KEYSPACE.board WHERE id = ?"
+	boardInsert = "INSERT INTO KEYSPACE.board " +
+		"(id, format, epoch, shards, data_centre, created_at_ms, serial_consistency) " +
+		"VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
+	formatWrite = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
+
 	serialConsistencyRead  = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
-	serialConsistencyWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? WHERE id = ? IF format = ? AND serial_consistency = null"
+	serialConsistencyWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? " +
+		"WHERE id = ? IF format = ? AND serial_consistency = null"
 )
 
-// Meta implements store.Store. A board in another format gives an error that wraps store.ErrFormat.
-// One whose restore has not finished gives store.ErrRestoring.
+// Meta implements store.Store. The error wraps store.ErrFormat if the board has an unknown format, and
+// store.ErrRestoring if its restore has not finished.
 func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
-	switch m, err := s.readMeta(ctx); {
+	m, err := s.readMeta(ctx)
+	switch {
 	case err != nil:
 		return store.Meta{}, err
 	case m.Format == formatRestoring:
 		return store.Meta{}, s.restoringError(m)
 	case !knownFormat(m.Format):
 		return store.Meta{}, s.formatError(m.Format)
-	default:
-		m.Format = store.FormatVersion
-		return m, nil
 	}
+	m.Format = store.FormatVersion // store.FormatUpgraded is the same format, and callers never see it
+	return m, nil
 }
 
 // readMeta reads the board's row, whatever its format.
@@ -37,24 +42,27 @@ func (s *Store) readMeta(ctx context.Context) (store.Meta, error) {
 	var m store.Meta
 	var epoch int64
 	err := s.request(ctx, requestKind{op: opMeta}, "read the board's description", func() error {
-		return s.serialQuery(ctx, boardRead, boardID).Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
+		query := s.serialQuery(ctx, boardRead, boardID)
+		return query.Scan(&m.Format, &epoch, &m.Shards, &m.DataCentre, &m.CreatedAtMs)
 	})
 	m.Epoch = uint64(epoch)
 	return m, err
 }
 
 func (s *Store) formatError(format int) error {
-	return fmt.Errorf("cassandra: the board in keyspace %s has format %d, this placed knows %d: %w", s.keyspace, format, store.FormatVersion, store.ErrFormat)
+	return fmt.Errorf("cassandra: the board in keyspace %s has format %d, this placed knows %d: %w",
+		s.keyspace, format, store.FormatVersion, store.ErrFormat)
 }
 
-// Create implements store.Store. The local data centre's name is put into the description; another one is an error. When
-// the outcome is unknown and cannot be read back, the error wraps store.ErrUnknown.
+// Create implements store.Store. m.DataCentre must be the local data centre, or empty, which means the same.
+// If the outcome is unknown and cannot be read back, the error wraps store.ErrUnknown.
 func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if m.DataCentre == "" {
 		m.DataCentre = s.dataCentre
 	}
 	if m.DataCentre != s.dataCentre {
-		return fmt.Errorf("cassandra: create the board in data centre %s from %s: %w", m.DataCentre, s.dataCentre, store.ErrInvalid)
+		return fmt.Errorf("cassandra: create the board in data centre %s from %s: %w",
+			m.DataCentre, s.dataCentre, store.ErrInvalid)
 	}
 	if err := s.beginCall(); err != nil {
 		return err
@@ -71,7 +79,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if err == nil && applied {
 		return nil
 	}
-	if err != nil {
+	if err != nil { // the insert may have been applied all the same
 		found, readErr := s.readMeta(ctx)
 		if readErr != nil {
 			return fmt.Errorf("cassandra: create the board: %w: %w", store.ErrUnknown, err)
@@ -80,7 +88,8 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 			return nil
 		}
 	}
-	if err := s.checkSerial(ctx); err != nil { // another node created the board after Open had checked
+	// Another node may have created the board since Open, which then had no serial consistency to check.
+	if err := s.checkSerial(ctx); err != nil {
 		return err
 	}
 	return fmt.Errorf("cassandra: create the board: %w", store.ErrExists)
@@ -88,5 +97,7 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 
 func (s *Store) insertBoard(ctx context.Context, m store.Meta) (applied bool, err error) {
 	found := map[string]any{} // a map, because a newer placed may have added columns
-	return s.query(ctx, boardInsert, boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String()).MapScanCAS(found)
+	query := s.query(ctx, boardInsert,
+		boardID, m.Format, int64(m.Epoch), m.Shards, m.DataCentre, m.CreatedAtMs, s.serial.String())
+	return query.MapScanCAS(found)
 }

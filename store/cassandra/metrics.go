@@ -13,20 +13,20 @@ import (
 const (
 	opCommit      = "commit"
 	opCreate      = "create"
-	opMeta        = "meta"
+	opMeta        = "meta" // the board's description, write checks, and Cassandra's system tables
 	opHead        = "head"
 	opRow         = "row"
 	opRows        = "rows"
 	opJournal     = "journal"
 	opBlocks      = "blocks"
-	opTouchBlock  = "touch_block"
-	opSnapshots   = "snapshots"
-	opSnapshot    = "snapshot"
+	opTouchBlock  = "touch_block" // writes to the table blocks
+	opSnapshots   = "snapshots"   // lists a block's slots
+	opSnapshot    = "snapshot"    // reads one slot
 	opPutSnapshot = "put_snapshot"
 	opRoster      = "roster"
 )
 
-// Values of the label outcome. For commit and create, all but applied and refused mean that the result is unknown.
+// Values of the label outcome. A conditional write is "applied" or "refused". Any other outcome leaves it unknown.
 const (
 	outcomeOK          = "ok"
 	outcomeApplied     = "applied"     // the condition held
@@ -40,8 +40,8 @@ const (
 
 var (
 	opLabels = []string{
-		opCommit, opCreate, opMeta, opHead, opRow, opRows, opJournal, opBlocks, opTouchBlock, opSnapshots, opSnapshot, opPutSnapshot,
-		opRoster,
+		opCommit, opCreate, opMeta, opHead, opRow, opRows, opJournal, opBlocks, opTouchBlock,
+		opSnapshots, opSnapshot, opPutSnapshot, opRoster,
 	}
 	failureLabels = []string{outcomeTimeout, outcomeUnavailable, outcomeConnection, outcomeCancelled, outcomeFailed}
 )
@@ -53,8 +53,8 @@ type metrics struct {
 	seconds  *prometheus.HistogramVec
 }
 
-// newMetrics creates the series up front, so that they are exported as 0. Only a purpose appears with its first request.
-// r may be nil.
+// newMetrics creates the series up front, so that they are exported as 0. The series by purpose are the exception:
+// most of them appear with their first request. r may be nil.
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -65,8 +65,9 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			Help: "Requests to Cassandra, by the worker that made them or else by their kind of data.",
 		}, []string{"purpose", "op"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "placed_cassandra_request_duration_seconds", Help: "Duration of requests to Cassandra, including failed ones.",
-			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14),
+			Name:    "placed_cassandra_request_duration_seconds",
+			Help:    "Duration of requests to Cassandra, including failed ones.",
+			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14), // 0.5 ms to 4 s
 		}, []string{"op"}),
 	}
 	for _, op := range opLabels {
@@ -79,7 +80,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			m.requests.WithLabelValues(op, outcome)
 		}
 	}
-	m.purposes.WithLabelValues(purposeHealth, opMeta)
+	m.purposes.WithLabelValues(purposeHealth, opMeta) // a metric without any series would not be exported
 	if r != nil {
 		r.MustRegister(m.requests, m.purposes, m.seconds)
 	}
@@ -94,7 +95,7 @@ func (m *metrics) observe(ctx context.Context, kind requestKind, start time.Time
 	m.record(ctx, kind, start, outcomeOf(ctx, err, outcomeOK))
 }
 
-// observeCAS records a conditional write.
+// observeCAS records a conditional write, which the driver calls CAS (compare and set).
 func (m *metrics) observeCAS(ctx context.Context, kind requestKind, start time.Time, applied bool, err error) {
 	outcome := outcomeRefused
 	if applied {
@@ -114,6 +115,8 @@ func outcomeOf(ctx context.Context, err error, success string) string {
 	code, _ := errorCode(err)
 	timedOut := code == gocql.ErrCodeWriteTimeout || code == gocql.ErrCodeReadTimeout ||
 		code == gocql.ErrCodeCASWriteUnknown
+	disconnected := errors.Is(err, gocql.ErrConnectionClosed) || errors.Is(err, gocql.ErrNoConnections) ||
+		errors.Is(err, gocql.ErrNoConnectionsStarted)
 	switch {
 	case err == nil || errors.Is(err, gocql.ErrNotFound):
 		return success
@@ -123,7 +126,7 @@ func outcomeOf(ctx context.Context, err error, success string) string {
 		return outcomeUnavailable
 	case timedOut || errors.Is(err, gocql.ErrTimeoutNoResponse):
 		return outcomeTimeout
-	case errors.Is(err, gocql.ErrConnectionClosed), errors.Is(err, gocql.ErrNoConnections), errors.Is(err, gocql.ErrNoConnectionsStarted):
+	case disconnected:
 		return outcomeConnection
 	}
 	return outcomeFailed

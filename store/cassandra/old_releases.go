@@ -11,10 +11,12 @@ func knownFormat(format int) bool {
 	return format == store.FormatVersion || format == store.FormatUpgraded
 }
 
-// ExcludeOldReleases changes the keyspace's format number. Nodes of 0.2.0 then fail before they join the cluster.
-// A running one refuses placements after its next probe. After any error it can be called again.
+// ExcludeOldReleases keeps release 0.2.0 of placed away from a board with data that 0.2.0 would misread. It changes
+// the board's format number to store.FormatUpgraded, which 0.2.0 does not know. A node of 0.2.0 then fails to start.
+// A running node of 0.2.0 refuses placements after its next health check. The call can be repeated after any error.
 func (s *Store) ExcludeOldReleases(ctx context.Context) error {
-	// Every start of a node calls this. Conditional writes of nodes that start together would compete, and time out.
+	// Read first, because each node calls this when it starts. The conditional writes of nodes that start together
+	// would compete, and time out.
 	if m, err := s.readMeta(ctx); err == nil && m.Format == store.FormatUpgraded {
 		return nil
 	}

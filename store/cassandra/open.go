@@ -17,16 +17,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	bootstrap, dc, err := bootstrapSession(ctx, &cfg)
-	if err != nil {
-		return nil, err
-	}
-	schemaCtx, _ := newSchemaAgreement(ctx, bootstrap)
-	err = checkSchema(schemaCtx, bootstrap, cfg.Keyspace)
-	if err == nil {
-		err = checkReplication(schemaCtx, bootstrap, &cfg, dc)
-	}
-	bootstrap.Close()
+	dc, err := checkCluster(ctx, &cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -46,20 +37,37 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// prepareTriesMax is how often Open tries to prepare a statement, each time on a random host.
+// checkCluster chooses the local data centre, and checks the keyspace's tables and replication.
+// It uses a session of its own, because the store's session needs the keyspace and the data centre from its start.
+func checkCluster(ctx context.Context, cfg *Config) (localDataCentre, error) {
+	session, dc, err := bootstrapSession(ctx, cfg)
+	if err != nil {
+		return localDataCentre{}, err
+	}
+	defer session.Close()
+	ctx = newSchemaAgreement(ctx, session).onCoordinator(ctx)
+	if err := checkSchema(ctx, session, cfg.Keyspace); err != nil {
+		return localDataCentre{}, err
+	}
+	return dc, checkReplication(ctx, session, cfg, dc)
+}
+
+// prepareTriesMax is how many times Open tries to prepare a statement, each time on a random host.
 const prepareTriesMax = 3
 
 // preparedAtOpen lists the statements that a running board uses.
 var preparedAtOpen = []string{
-	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead, claimInsert, claimUpdate,
+	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead,
+	claimInsert, claimUpdate,
 	journalHeadRead, journalHeadCreate, journalHeadUpdate, journalRowWrite, journalPageRead,
 	blockInsert, blockMarkSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
 	boardRead, formatWrite, serialConsistencyRead,
 	rosterWrite, rosterRead, hostProbeRead,
 }
 
-// prepare makes the driver look up the statements' partition keys. It would do so on first use, but on any host, even
-// an avoided one. And if it has no connection then, it caches the failure forever and cannot route to replicas.
+// prepare makes the driver look up the partition key of each statement. The driver needs that key to send a request
+// to a replica. Otherwise the driver would look the key up on first use, which has two faults. It may ask a host that
+// we avoid. And if it has no connection at that moment, it caches the failure forever.
 func (s *Store) prepare(ctx context.Context) error {
 	errs := make([]error, len(preparedAtOpen))
 	var preparing sync.WaitGroup
@@ -70,16 +78,19 @@ func (s *Store) prepare(ctx context.Context) error {
 	for _, err := range errs {
 		if err != nil {
 			hosts := addressesOf(s.session.hosts.all()) // the driver does not say which one it has asked
-			return fmt.Errorf("cassandra: prepare the statements on one of %s: %w", hosts, s.session.withHostInOneLine(err))
+			return fmt.Errorf("cassandra: prepare the statements on one of %s: %w",
+				hosts, s.session.withHostInOneLine(err))
 		}
 	}
 	return nil
 }
 
 func (s *Store) prepareStatement(ctx context.Context, stmt string) (err error) {
-	q := s.query(ctx, stmt, make([]any, strings.Count(stmt, "?"))...)
+	nullArgs := make([]any, strings.Count(stmt, "?")) // the statement is not executed
+	q := s.query(ctx, stmt, nullArgs...)
 	for range prepareTriesMax {
-		if _, err = q.GetRoutingKey(); err == nil {
+		_, err = q.GetRoutingKey()
+		if err == nil {
 			break
 		}
 	}
@@ -90,36 +101,47 @@ func (s *Store) prepareStatement(ctx context.Context, stmt string) (err error) {
 func (s *Store) checkBoard(ctx context.Context) error {
 	m, err := s.Meta(ctx)
 	switch {
-	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrRestoring): // a restore can continue; a node fails at Meta
+	case errors.Is(err, store.ErrNotFound): // the caller may be about to create the board
+		return nil
+	case errors.Is(err, store.ErrRestoring): // the caller may resume the restore; a server fails when it calls Meta
 		return nil
 	case err != nil:
 		return err
 	case m.DataCentre != s.dataCentre:
 		// Paxos orders conditional writes only within one data centre. With two, two owners could both win.
-		return fmt.Errorf("cassandra: the board lives in data centre %s, this node's is %s: only nodes of one data centre may share a board",
-			m.DataCentre, s.dataCentre)
+		return fmt.Errorf("cassandra: the board lives in data centre %s, this node's is %s: "+
+			"only nodes of one data centre may share a board", m.DataCentre, s.dataCentre)
 	}
 	return s.checkSerial(ctx)
 }
 
-// checkSerial compares the board's serial consistency with this node's. LOCAL_SERIAL needs a majority of the local
-// replicas, SERIAL a majority of all. These may not overlap, so two conflicting commits could both win. On a board of
-// an older version of placed, which did not store it, the first node to connect sets it.
+// checkSerial rejects a board whose nodes use another serial consistency than this node. LOCAL_SERIAL needs a majority
+// of the local replicas, and SERIAL a majority of all replicas. The two majorities may not overlap, so two conflicting
+// commits could both win.
 func (s *Store) checkSerial(ctx context.Context) error {
-	var found *string
+	var stored *string // nil if the column is null
 	err := s.request(ctx, requestKind{op: opMeta}, "read the board's serial consistency", func() error {
-		return s.serialQuery(ctx, serialConsistencyRead, boardID).Scan(&found)
+		return s.serialQuery(ctx, serialConsistencyRead, boardID).Scan(&stored)
 	})
-	if err == nil && found == nil {
-		err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
-			var format int
-			_, err := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion).ScanCAS(&format, &found)
-			return err
-		})
-	}
-	if err != nil || found == nil || *found == s.serial.String() {
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("cassandra: the nodes of this board use the serial consistency %s, this one %s: give all nodes the same --cassandra-serial-consistency",
-		*found, s.serial)
+	if stored == nil {
+		// An older release created the board and left the column empty. The first node to connect sets it.
+		// If another node is faster, Cassandra refuses the write, and returns that node's value.
+		err := s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
+			var format int
+			query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion)
+			_, err := query.ScanCAS(&format, &stored)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if stored != nil && *stored != s.serial.String() {
+		return fmt.Errorf("cassandra: the nodes of this board use the serial consistency %s, this one %s: "+
+			"give all nodes the same --cassandra-serial-consistency", *stored, s.serial)
+	}
+	return nil
 }

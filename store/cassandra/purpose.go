@@ -28,13 +28,16 @@ var purposeOfClass = map[store.Class]string{
 	store.ClassNamedUsers:  "named-users",
 }
 
-// purposeHealth is the purpose of the requests about no partition. Nearly all of them are probes, or use the roster.
+// purposeHealth is the purpose of a request that concerns no partition. Nearly all such requests are probes of hosts,
+// write checks, or reads and writes of the roster.
 const purposeHealth = "health"
 
-// opProbeHost counts only by purpose. Probes also go to hosts that are down, so their failures must raise no alert.
+// opProbeHost appears only in the metric by purpose, and not in the metric by outcome. Probes also go to hosts that
+// are down, and their failures must raise no alert.
 const opProbeHost = "probe_host"
 
-// purpose says why a request is made: the background worker that makes it, or else the data that it is about.
+// purpose returns the value of the label purpose: the background worker that makes the request, or else the kind of
+// data that the request concerns.
 func (k requestKind) purpose(ctx context.Context) string {
 	return cmp.Or(worker.Name(ctx), purposeOfClass[k.class], purposeHealth)
 }

@@ -8,39 +8,50 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/gocql/gocql"
 )
 
 const (
 	// replicationDefault is the replication factor if the data centre has enough nodes. With it, the board survives the
 	// loss of any one disk.
 	replicationDefault = 3
-	replicationMax     = 9
+	// replicationMax is the most copies that Config.Replication may ask for in one data centre.
+	replicationMax = 9
 )
 
-// parseReplication parses "3" or "east:3,west:2". A bare number is for the local data centre and gets the key "".
-func parseReplication(text string) (copies map[string]int, err error) {
+// unnamedDataCentre is the key that parseReplication gives to a number without a name. It means the local data centre.
+const unnamedDataCentre = ""
+
+// parseReplication parses "3" or "east:3,west:2". It returns the number of copies by data centre, or nil for "".
+func parseReplication(text string) (map[string]int, error) {
 	if text == "" {
 		return nil, nil
 	}
-	copies = map[string]int{}
+	copies := map[string]int{}
 	for part := range strings.SplitSeq(text, ",") {
-		name, number, named := strings.Cut(strings.TrimSpace(part), ":")
-		if !named {
-			name, number = "", name
-		}
-		n, err := strconv.Atoi(number)
+		name, n, valid := parseReplicationPart(strings.TrimSpace(part))
 		_, duplicate := copies[name]
-		if err != nil || n < 1 || n > replicationMax || duplicate || named == (name == "") {
-			return nil, fmt.Errorf("replication %q: use a number of copies, 1 to %d, or one for each data centre, as east:3,west:2", text, replicationMax)
+		if !valid || duplicate {
+			return nil, fmt.Errorf("replication %q: use a number of copies, 1 to %d, "+
+				"or one for each data centre, as east:3,west:2", text, replicationMax)
 		}
 		copies[name] = n
 	}
-	if _, local := copies[""]; local && len(copies) > 1 {
+	if _, unnamed := copies[unnamedDataCentre]; unnamed && len(copies) > 1 {
 		return nil, fmt.Errorf("replication %q: name the data centre of each number", text)
 	}
 	return copies, nil
+}
+
+// parseReplicationPart parses "3" or "east:3".
+func parseReplicationPart(part string) (dataCentre string, copies int, valid bool) {
+	dataCentre, number, hasColon := strings.Cut(part, ":")
+	if !hasColon {
+		dataCentre, number = unnamedDataCentre, part
+	} else if dataCentre == "" {
+		return "", 0, false
+	}
+	copies, err := strconv.Atoi(number)
+	return dataCentre, copies, err == nil && copies >= 1 && copies <= replicationMax
 }
 
 // replicationClause returns the replication map for CREATE KEYSPACE. It always uses NetworkTopologyStrategy, so that
@@ -51,30 +62,33 @@ func replicationClause(text string, dc localDataCentre) (string, error) {
 		return "", fmt.Errorf("cassandra: %w", err)
 	}
 	if copies == nil {
-		copies = map[string]int{"": min(replicationDefault, dc.nodes)}
+		copies = map[string]int{unnamedDataCentre: min(replicationDefault, dc.nodes)}
 	}
-	if n, local := copies[""]; local {
+	if n, unnamed := copies[unnamedDataCentre]; unnamed {
 		copies = map[string]int{dc.name: n}
 	}
 	var clause strings.Builder
 	clause.WriteString("{'class': 'NetworkTopologyStrategy'")
 	for _, name := range slices.Sorted(maps.Keys(copies)) {
 		if !slices.Contains(dc.allNames, name) {
-			return "", fmt.Errorf("cassandra: replication: no host in data centre %s (the cluster has %s)", name, strings.Join(dc.allNames, ", "))
+			return "", fmt.Errorf("cassandra: replication: no host in data centre %s (the cluster has %s)",
+				name, strings.Join(dc.allNames, ", "))
 		}
-		fmt.Fprintf(&clause, ", '%s': %d", strings.ReplaceAll(name, "'", "''"), copies[name])
+		escapedName := strings.ReplaceAll(name, "'", "''")
+		fmt.Fprintf(&clause, ", '%s': %d", escapedName, copies[name])
 	}
 	return clause.String() + "}", nil
 }
 
 // checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered. It warns if the
-// keyspace could lose accepted placements (I2).
+// keyspace could lose accepted placements.
 func checkReplication(ctx context.Context, session *driverSession, cfg *Config, dc localDataCentre) error {
+	const replicationRead = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?"
 	var replication map[string]string
-	err := session.Query("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?", cfg.Keyspace).
-		WithContext(ctx).Consistency(gocql.One).Scan(&replication)
+	err := session.querySystemTable(ctx, replicationRead, cfg.Keyspace).Scan(&replication)
 	if err != nil {
-		return fmt.Errorf("cassandra: read the replication of keyspace %s: %w", cfg.Keyspace, session.withHostInOneLine(err))
+		return fmt.Errorf("cassandra: read the replication of keyspace %s: %w",
+			cfg.Keyspace, session.withHostInOneLine(err))
 	}
 	copies, err := localReplicas(replication, dc)
 	if err != nil {
@@ -84,58 +98,66 @@ func checkReplication(ctx context.Context, session *driverSession, cfg *Config, 
 		return nil
 	}
 	if copies > dc.nodes {
-		cfg.Log.Warn("the keyspace is configured with more copies than there are nodes", "keyspace", cfg.Keyspace, "copies", copies, "nodes", dc.nodes)
+		cfg.Log.Warn("the keyspace is configured with more copies than there are nodes",
+			"keyspace", cfg.Keyspace, "copies", copies, "nodes", dc.nodes)
 	}
 	if copies < replicationDefault {
-		cfg.Log.Warn("the board has too few replicas: one failed node can stop placements, one failed disk can lose them",
+		cfg.Log.Warn("the board has too few replicas: "+
+			"one failed node can stop placements, one failed disk can lose them",
 			"keyspace", cfg.Keyspace, "copies", copies, "want", replicationDefault)
 	}
 	warnIfPeriodicSync(ctx, session, cfg.Log)
 	return nil
 }
 
-// localReplicas is the number of copies that the local data centre keeps.
+// localReplicas returns how many copies a keyspace with that replication keeps in the local data centre.
+// The text of an error continues a sentence that begins with the keyspace's name.
 func localReplicas(replication map[string]string, dc localDataCentre) (int, error) {
 	class := replication["class"]
-	class = class[strings.LastIndexByte(class, '.')+1:]
-	number := replication[dc.name]
+	class = class[strings.LastIndexByte(class, '.')+1:] // without the Java package
+	var number string
 	switch class {
 	case "NetworkTopologyStrategy":
+		number = replication[dc.name]
 	case "SimpleStrategy":
 		if len(dc.allNames) > 1 {
-			return 0, fmt.Errorf("has the SimpleStrategy over the data centres %s, which orders nothing within one of them: use NetworkTopologyStrategy",
-				strings.Join(dc.allNames, ", "))
+			return 0, fmt.Errorf("has the SimpleStrategy over the data centres %s, "+
+				"which orders nothing within one of them: use NetworkTopologyStrategy", strings.Join(dc.allNames, ", "))
 		}
 		number = replication["replication_factor"]
 	default:
 		return 0, fmt.Errorf("has the replication class %q: use NetworkTopologyStrategy", class)
 	}
-	number, _, _ = strings.Cut(number, "/") // ignore the number of transient replicas
+	number, _, _ = strings.Cut(number, "/") // "3/1" means 3 replicas, of which 1 is transient
 	copies, err := strconv.Atoi(number)
-	if number == "" || err == nil && copies == 0 {
-		return 0, fmt.Errorf("keeps no copy in data centre %s: check --cassandra-data-centre, or change its replication", dc.name)
+	if number == "" || (err == nil && copies == 0) {
+		return 0, fmt.Errorf("keeps no copy in data centre %s: "+
+			"check --cassandra-data-centre, or change its replication", dc.name)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("has the replication %q in data centre %s: %w", number, dc.name, err)
 	}
 	if quorum := copies/2 + 1; quorum > dc.nodes {
-		return 0, fmt.Errorf("keeps %d copies in data centre %s, which has %d nodes: %d of them must answer, so nothing could be written",
-			copies, dc.name, dc.nodes, quorum)
+		return 0, fmt.Errorf("keeps %d copies in data centre %s, which has %d nodes: "+
+			"%d of them must answer, so nothing could be written", copies, dc.name, dc.nodes, quorum)
 	}
 	return copies, nil
 }
 
-// warnIfPeriodicSync warns if the queried node acknowledges writes before syncing them. More copies do not help: the promises
-// and proposals of conditional writes go through the same log, so replicas that lose power together can forget a commit
-// that they agreed on. It also warns if it cannot read the setting, which takes a grant of its own.
+// warnIfPeriodicSync warns if the queried host acknowledges writes before it has synced its commit log to disk.
+// More copies do not help. Paxos uses the same log, so replicas that lose power together can forget a commit that they
+// agreed on. warnIfPeriodicSync also warns if it cannot read the setting, which needs a permission of its own.
 func warnIfPeriodicSync(ctx context.Context, session *driverSession, log *slog.Logger) {
-	var sync string
-	err := session.Query("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'").WithContext(ctx).Consistency(gocql.One).Scan(&sync)
+	const syncModeRead = "SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'"
+	var syncMode string
+	err := session.querySystemTable(ctx, syncModeRead).Scan(&syncMode)
 	if err != nil {
-		log.Warn("cannot check that Cassandra syncs its disk before it answers: make sure that commitlog_sync is batch or group, "+
-			"or grant this user SELECT on system_views.settings", "error", session.withHostInOneLine(err))
-	} else if sync == "periodic" {
-		log.Warn("Cassandra answers before its disk has the data, so accepted placements can be lost when machines lose power together: " +
+		log.Warn("cannot check that Cassandra syncs its disk before it answers: "+
+			"make sure that commitlog_sync is batch or group, or grant this user SELECT on system_views.settings",
+			"error", session.withHostInOneLine(err))
+	} else if syncMode == "periodic" {
+		log.Warn("Cassandra answers before its disk has the data, " +
+			"so accepted placements can be lost when machines lose power together: " +
 			"set commitlog_sync to batch or group, see docs/cluster.md")
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Bounds of the requests in flight. Further ones wait. Commits have their own bound, Config.Slots.
-// Each kind waits apart, so that readers of history cannot delay the rows that placements need.
+// Limits of the requests in flight. Further requests wait. Commits have their own limit, Config.Slots.
+// Each kind has its own limit, so that readers of history cannot delay the reads that placements need.
 const (
-	rowReadsMax      = 32 // of single rows
-	scansMax         = 16 // pages of journals and of rows
-	otherRequestsMax = 32 // heads, snapshots and all else
+	rowReadsMax      = 32 // reads of rows by their keys
+	scansMax         = 16 // reads of a page of a journal or of a shard
+	otherRequestsMax = 32 // heads, snapshots and everything else
 )
 
 // semaphore limits concurrency to its capacity.
@@ -37,25 +37,20 @@ func (s semaphore) acquire(ctx context.Context) error {
 
 func (s semaphore) release() { <-s }
 
-// request runs one read or unconditional write, with a limit on concurrency and a metric. Close waits for it.
-func (s *Store) request(ctx context.Context, kind requestKind, what string, f func() error) error {
+// request calls send, which talks to Cassandra. It applies the limit for that kind of request, records the metrics,
+// and makes Close wait. Errors begin with the text in what. A missing row gives store.ErrNotFound.
+func (s *Store) request(ctx context.Context, kind requestKind, what string, send func() error) error {
 	if err := s.beginCall(); err != nil {
 		return err
 	}
 	defer s.endCall()
-	limit := s.otherLimit
-	switch kind.op {
-	case opRow:
-		limit = s.rowReadLimit
-	case opJournal, opRows:
-		limit = s.scanLimit
-	}
+	limit := s.limitFor(kind)
 	if err := limit.acquire(ctx); err != nil {
 		return fmt.Errorf("cassandra: %s: %w", what, err)
 	}
 	defer limit.release()
 	start := time.Now()
-	err := f()
+	err := send()
 	s.metrics.observe(ctx, kind, start, err)
 	if errors.Is(err, gocql.ErrNotFound) {
 		return fmt.Errorf("cassandra: %s: %w", what, store.ErrNotFound)
@@ -66,26 +61,42 @@ func (s *Store) request(ctx context.Context, kind requestKind, what string, f fu
 	return nil
 }
 
-// withKeyspace inserts the keyspace into a statement. The session's keyspace is not enough: for a while after it starts, a Cassandra node
-// confuses prepared statements with the same text in different keyspaces (CASSANDRA-15252). A batch could then reach another board, or
-// fail permanently.
+func (s *Store) limitFor(kind requestKind) semaphore {
+	switch kind.op {
+	case opRow:
+		return s.rowReadLimit
+	case opJournal, opRows:
+		return s.scanLimit
+	}
+	return s.otherLimit
+}
+
+// withKeyspace replaces the placeholder KEYSPACE in a statement with the keyspace's name.
+//
+// The session's default keyspace is not enough. For a while after it starts, a host confuses prepared statements
+// that have the same text in different keyspaces (CASSANDRA-15252). A batch could then reach another board, or fail
+// permanently.
 func (s *Store) withKeyspace(stmt string) string {
 	return strings.Replace(stmt, "KEYSPACE.", s.keyspace+".", 1)
 }
 
-// query prepares a statement with the session's default consistency.
+// query builds a query with the session's default consistency.
 func (s *Store) query(ctx context.Context, stmt string, args ...any) *gocql.Query {
 	return s.session.Query(s.withKeyspace(stmt), args...).WithContext(ctx)
 }
 
-// serialQuery prepares a read with serial consistency. The driver has no API for it, but both consistency types have the same values on the
-// wire.
+// serialQuery builds a serial read.
 func (s *Store) serialQuery(ctx context.Context, stmt string, args ...any) *gocql.Query {
-	return s.session.Query(s.withKeyspace(stmt), args...).WithContext(ctx).Consistency(gocql.Consistency(s.serial))
+	return s.query(ctx, stmt, args...).Consistency(s.serialLevel())
 }
 
-// quorum returns the level of a plain read that asks as many replicas as a serial read. It sees every commit that was confirmed.
-func (s *Store) quorum() gocql.Consistency {
+// serialLevel returns the consistency level of a serial read. The driver has no API for such reads. The conversion
+// works because both of its consistency types use the protocol's numbers.
+func (s *Store) serialLevel() gocql.Consistency { return gocql.Consistency(s.serial) }
+
+// quorumLevel returns the consistency level of a plain read that asks as many replicas as a serial read.
+// Such a read sees every commit that Cassandra has acknowledged. It can miss a commit whose outcome is unknown.
+func (s *Store) quorumLevel() gocql.Consistency {
 	if s.serial == gocql.Serial {
 		return gocql.Quorum
 	}

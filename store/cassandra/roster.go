@@ -7,10 +7,13 @@ import (
 	"slices"
 )
 
-// The roster is a partition of the table snapshots, under a number that no block has. A table of its own would need a
-// change of the schema, which a node may lack the rights for. Older releases never read this partition.
+// In the roster, each running placed node keeps an entry about itself, so that the nodes find each other.
 //
-// A row's slot is a hash of the node's address. Its data is the address, a line break, and the entry.
+// The roster is a partition of the table snapshots, under a number that no block has. A table of its own would need a
+// change of the schema, and a node may lack the permission for that. Older releases never read this partition.
+//
+// The column slot holds a hash of the node's address. The column data holds the address, a line break and the entry.
+// A row expires after 60 seconds, so the entry of a dead node disappears.
 const (
 	rosterBlock = -1
 
@@ -33,10 +36,11 @@ func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte
 func (s *Store) RosterEntries(ctx context.Context) (entries map[string][]byte, nowMs int64, err error) {
 	entries = map[string][]byte{}
 	err = s.request(ctx, requestKind{op: opRoster}, "read the roster", func() error {
-		rows := s.query(ctx, rosterRead, rosterBlock).Consistency(s.quorum()).Iter()
+		rows := s.query(ctx, rosterRead, rosterBlock).Consistency(s.quorumLevel()).Iter()
 		var data []byte
 		for rows.Scan(&data, &nowMs) {
-			if address, entry, _ := bytes.Cut(data, rosterSeparator); len(entry) > 0 {
+			address, entry, _ := bytes.Cut(data, rosterSeparator)
+			if len(entry) > 0 { // a node removes its entry by writing an empty one
 				entries[string(address)] = bytes.Clone(entry)
 			}
 		}

@@ -10,29 +10,24 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// Page sizes, in rows. The driver's own paging is not used: a page is a query of its own, so that nothing is held while
-// the caller works on it.
-const (
-	journalPageRows      = 256 // at most 8 MiB, by store.CommitRowBytesMax
-	journalFirstPageRows = 16  // of the first page of Journal, because many callers stop early
-	shardPageRows        = 256 // at most 8 MiB, with the largest jobs
-)
+// shardPageRows is how many rows Rows reads at once. Such a page has at most 8 MiB, by store.CommitRowBytesMax.
+// Each page is a query of its own, so that no request stays open while the caller works on the rows.
+const shardPageRows = 256
 
 const (
-	shardRowRead    = "SELECT value FROM KEYSPACE.shards WHERE shard = ? AND key = ?"
-	shardRowsRead   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key IN ?"
-	shardPageRead   = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key > ? LIMIT ?"
-	journalPageRead = "SELECT version, value FROM KEYSPACE.journals WHERE journal = ? AND bucket = ? AND version >= ? AND version <= ?"
+	shardRowRead  = "SELECT value FROM KEYSPACE.shards WHERE shard = ? AND key = ?"
+	shardRowsRead = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key IN ?"
+	shardPageRead = "SELECT key, value FROM KEYSPACE.shards WHERE shard = ? AND key > ? LIMIT ?"
 )
 
 // Row implements store.Store.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	return s.readRow(ctx, gocql.Consistency(s.serial), p, key)
+	return s.readRow(ctx, s.serialLevel(), p, key)
 }
 
-// ConfirmedRow implements store.ConfirmedReader.
+// ConfirmedRow implements store.ConfirmedReader. It makes a plain read, which is cheaper than the serial read of Row.
 func (s *Store) ConfirmedRow(ctx context.Context, p store.Partition, key string) ([]byte, error) {
-	return s.readRow(ctx, s.quorum(), p, key)
+	return s.readRow(ctx, s.quorumLevel(), p, key)
 }
 
 func (s *Store) readRow(ctx context.Context, level gocql.Consistency, p store.Partition, key string) ([]byte, error) {
@@ -53,11 +48,12 @@ func (s *Store) ConfirmedRows(ctx context.Context, p store.Partition, keys []str
 	}
 	values := map[string][]byte{}
 	err := s.request(ctx, requestKind{opRow, p.Class}, "rows of "+p.String(), func() error {
-		it := s.query(ctx, shardRowsRead, int(p.Index), keys).Consistency(s.quorum()).Iter()
-		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
-			values[r.Key] = r.Value
+		it := s.query(ctx, shardRowsRead, int(p.Index), keys).Consistency(s.quorumLevel()).Iter()
+		rows, err := scanRows(it)
+		for _, row := range rows {
+			values[row.Key] = row.Value
 		}
-		return it.Close()
+		return err
 	})
 	return values, err
 }
@@ -69,8 +65,9 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 			yield(store.Row{}, fmt.Errorf("cassandra: rows of %s: %w", p, store.ErrInvalid))
 			return
 		}
-		for after := after; ; {
-			page, err := s.readShardPage(ctx, p, after)
+		lastKey := after
+		for {
+			page, err := s.readShardPage(ctx, p, lastKey)
 			if err != nil {
 				yield(store.Row{}, err)
 				return
@@ -79,7 +76,7 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 				if !yield(row, nil) {
 					return
 				}
-				after = row.Key
+				lastKey = row.Key
 			}
 			if len(page) < shardPageRows {
 				return
@@ -88,13 +85,25 @@ func (s *Store) Rows(ctx context.Context, p store.Partition, after string) iter.
 	}
 }
 
-func (s *Store) readShardPage(ctx context.Context, p store.Partition, after string) (page []store.Row, err error) {
-	err = s.request(ctx, requestKind{opRows, p.Class}, "rows of "+p.String(), func() error {
+// readShardPage reads the next shardPageRows rows whose keys are greater than after.
+func (s *Store) readShardPage(ctx context.Context, p store.Partition, after string) ([]store.Row, error) {
+	var page []store.Row
+	err := s.request(ctx, requestKind{opRows, p.Class}, "rows of "+p.String(), func() (err error) {
 		it := s.serialQuery(ctx, shardPageRead, int(p.Index), after, shardPageRows).Iter()
-		for r := (store.Row{}); it.Scan(&r.Key, &r.Value); r = (store.Row{}) {
-			page = append(page, r)
-		}
-		return it.Close()
+		page, err = scanRows(it)
+		return err
 	})
 	return page, err
+}
+
+// scanRows reads all keys and values from an iterator, and closes it.
+func scanRows(it *gocql.Iter) ([]store.Row, error) {
+	var rows []store.Row
+	for {
+		var row store.Row // a new one each time, because Scan would reuse the memory of Value
+		if !it.Scan(&row.Key, &row.Value) {
+			return rows, it.Close()
+		}
+		rows = append(rows, row)
+	}
 }

@@ -6,62 +6,77 @@ import (
 	"strings"
 )
 
-// schemaVersion is stored in the comment of the table board. Raise it when older programs would use the tables
+// schemaVersion is stored in the comment of the table board. Raise it when older releases would use the tables
 // incorrectly. Adding a column does not require that.
 const schemaVersion = 1
 
-// schemaCommentFormat is the comment of the table board.
+// schemaCommentFormat is the comment of the table board, with a place for schemaVersion.
 const schemaCommentFormat = "placed schema %d"
 
-// table is one table of the schema; the columns are checked at Open.
+// table describes one table. CreateSchema creates it, and Open checks its columns.
 type table struct {
 	name    string
-	columns string // as CQL
-	options string
-	added   []string // columns that tables of older programs lack: CreateSchema adds them
+	columns string   // in CQL: the columns, and last the primary key
+	options string   // in CQL: what follows WITH
+	added   []string // the columns that older releases did not create; CreateSchema adds them
 }
 
-// The tables shards, journals and board get only conditional writes. A plain write, a delete or a TTL there
-// takes its timestamp from a clock and not from the Paxos ballot, and could undo or shadow a commit. Their partitions carry
-// the head in static columns, so that one batch in one partition moves the head and writes the rows, or does nothing.
+// tables is the schema.
 //
-// The other tables are derived or idempotent and see plain writes only.
+// The tables board, shards and journals get only conditional writes, whose timestamps come from Paxos. A plain write,
+// a delete or a TTL would take its timestamp from a clock, and could undo or hide a commit.
+//
+// In shards and journals, the head is in static columns, which belong to the partition and not to a row. So one batch
+// in one partition can write both the head and the rows.
+//
+// The tables blocks and snapshots get only plain writes. They hold derived data and hints.
 var tables = []table{
 	{
-		name:    boardID, // one row
-		columns: "id text, format int, epoch bigint, shards int, data_centre text, created_at_ms bigint, serial_consistency text, PRIMARY KEY (id)",
+		// One row, with the board's description. See meta.go.
+		name: boardTable,
+		columns: "id text, format int, epoch bigint, shards int, data_centre text, created_at_ms bigint, " +
+			"serial_consistency text, PRIMARY KEY (id)",
 		options: fmt.Sprintf("comment = '"+schemaCommentFormat+"'", schemaVersion),
 		added:   []string{"serial_consistency"},
 	},
 	{
-		name:    "shards", // a row for each user or job, replaced in place; from shard 256 on, the rows of store.Claims
-		columns: "shard int, key text, head_version bigint static, head blob static, value blob, PRIMARY KEY (shard, key)",
+		// The shards and the partitions of claims. The column shard is store.Partition.Index. Claims begin at 256.
+		name: "shards",
+		columns: "shard int, key text, head_version bigint static, head blob static, value blob, " +
+			"PRIMARY KEY (shard, key)",
 	},
 	{
-		name: "journals", // a row for each commit; journal is a partition's name, bucket is (version-1)/4096
-		columns: "journal text, bucket int, version bigint, head_version bigint static, head blob static, value blob, " +
-			"PRIMARY KEY ((journal, bucket), version)",
+		// A row for each entry of a journal. The column journal is the partition's name. See bucket.go.
+		name: "journals",
+		columns: "journal text, bucket int, version bigint, head_version bigint static, head blob static, " +
+			"value blob, PRIMARY KEY ((journal, bucket), version)",
 		options: "CLUSTERING ORDER BY (version ASC)",
 	},
 	{
-		name:    "blocks", // a row is added before a block's first commit; seen is set once that commit was applied
+		// The list of the blocks that have commits. See blocks.go.
+		name:    "blocks",
 		columns: "board text, block int, seen boolean, PRIMARY KEY (board, block)",
 	},
 	{
-		name:    "snapshots", // of a block (row*256 + column); the slots are overwritten in turn
+		// A few snapshots of each block. The column block is a board.BlockID. See snapshots.go and roster.go.
+		name:    "snapshots",
 		columns: "block int, slot int, version bigint, data blob, PRIMARY KEY (block, slot)",
 	},
 }
 
-// boardID is the name of the table board and the key of its only row, and of the only partition of the table blocks.
-const boardID = "board"
+const (
+	// boardTable is the name of the table with the board's description.
+	boardTable = "board"
+	// boardID is the partition key in the tables board and blocks. Each of them has only this one partition.
+	boardID = "board"
+)
 
 // columnTypes yields the columns with their types.
 func (t *table) columnTypes() iter.Seq2[string, string] {
 	return func(yield func(name, typ string) bool) {
 		columns, _, _ := strings.Cut(t.columns, ", PRIMARY KEY")
-		for c := range strings.SplitSeq(columns, ", ") {
-			words := strings.Fields(c)
+		for column := range strings.SplitSeq(columns, ", ") {
+			words := strings.Fields(column) // the name, the type, and perhaps "static"
 			if !yield(words[0], words[1]) {
 				return
 			}

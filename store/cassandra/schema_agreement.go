@@ -11,39 +11,49 @@ import (
 )
 
 const (
-	schemaAskTimeout      = 2 * time.Second        // for a host to tell its version; it then counts as silent
-	schemaAskEvery        = 200 * time.Millisecond // while hosts disagree
-	schemaWaitForAll      = 5 * time.Second        // for all hosts to learn of a change; then a majority is enough
-	schemaWaitForMajority = 30 * time.Second       // for a majority to learn of it; then the change fails
+	// schemaAskTimeout is how long a host may take to tell its schema version. A slower host is left out.
+	schemaAskTimeout = 2 * time.Second
+	// schemaAskEvery is the pause before the hosts are asked again, while they disagree.
+	schemaAskEvery = 200 * time.Millisecond
+	// schemaWaitForAll is how long a change waits for all hosts that answer. After that, a majority is enough.
+	schemaWaitForAll = 5 * time.Second
+	// schemaWaitForMajority is how long a change waits for that majority. After that, the change fails.
+	schemaWaitForMajority = 30 * time.Second
 )
 
-// schemaAgreement compares the schema versions of the hosts that answer. The driver's own check also counts hosts that
-// are down, which learn of a change only when they return.
+// schemaAgreement waits until a change of the schema has spread through the ring. It compares the schema versions of
+// the hosts that answer. This version is Cassandra's hash of the whole schema, and unrelated to schemaVersion.
+//
+// The driver's own check would also wait for hosts that are down, which learn of a change only when they return.
 type schemaAgreement struct {
-	hosts   []*gocql.HostInfo // those that are worth waiting for
+	hosts   []*gocql.HostInfo // the hosts to ask; await drops those that lag
 	version func(context.Context, *gocql.HostInfo) (string, error)
 
-	coordinator *gocql.HostInfo // reads and changes the schema
+	coordinator *gocql.HostInfo // the host for all reads and changes of the schema; nil means any host
 }
 
-// newSchemaAgreement chooses a coordinator. Requests with the returned context go there, so each sees the changes
-// before it.
-func newSchemaAgreement(ctx context.Context, session *driverSession) (context.Context, *schemaAgreement) {
+// newSchemaAgreement asks the session's hosts for their versions, and chooses a coordinator.
+func newSchemaAgreement(ctx context.Context, session *driverSession) *schemaAgreement {
+	const versionRead = "SELECT schema_version FROM system.local WHERE key = 'local'"
 	a := &schemaAgreement{hosts: session.hosts.all()}
 	a.version = func(ctx context.Context, host *gocql.HostInfo) (version string, err error) {
-		q := session.Query("SELECT schema_version FROM system.local WHERE key = 'local'")
-		err = q.WithContext(onHost(ctx, host)).Consistency(gocql.One).Scan(&version)
+		err = session.querySystemTable(onHost(ctx, host), versionRead).Scan(&version)
 		return version, err
 	}
 	a.chooseCoordinator(ctx)
-	if a.coordinator == nil {
-		return ctx, a
-	}
-	return onHost(ctx, a.coordinator), a
+	return a
 }
 
-// chooseCoordinator takes the quickest host with the most common version, because a host that is cut off may have
-// missed changes. It takes none if there is no choice, or no host answers.
+// onCoordinator returns a context whose requests go to the coordinator. So each request sees the changes before it.
+func (a *schemaAgreement) onCoordinator(ctx context.Context) context.Context {
+	if a.coordinator == nil {
+		return ctx
+	}
+	return onHost(ctx, a.coordinator)
+}
+
+// chooseCoordinator takes the quickest host among those with the most common version. A host with another version may
+// have been cut off, and have missed changes. There is no coordinator if the ring has one host, or no host answers.
 func (a *schemaAgreement) chooseCoordinator(ctx context.Context) {
 	if len(a.hosts) == 1 {
 		return
@@ -53,7 +63,8 @@ func (a *schemaAgreement) chooseCoordinator(ctx context.Context) {
 	}
 }
 
-// ask returns the largest group of hosts with the same version, the quickest first, and the others that answered.
+// ask asks all hosts for their versions. agreeing is the largest group of hosts with the same version, the quickest
+// host first. others has the remaining hosts that answered.
 func (a *schemaAgreement) ask(ctx context.Context) (agreeing, others []*gocql.HostInfo) {
 	ctx, cancel := context.WithTimeout(ctx, schemaAskTimeout)
 	defer cancel()
@@ -72,9 +83,11 @@ func (a *schemaAgreement) ask(ctx context.Context) (agreeing, others []*gocql.Ho
 	asking.Wait()
 	for _, group := range byVersion {
 		if len(group) > len(agreeing) {
-			agreeing, group = group, agreeing
+			others = append(others, agreeing...)
+			agreeing = group
+		} else {
+			others = append(others, group...)
 		}
-		others = append(others, group...)
 	}
 	return agreeing, others
 }
@@ -87,11 +100,13 @@ func (a *schemaAgreement) await(ctx context.Context) error {
 	start := time.Now()
 	for {
 		agreeing, others := a.ask(ctx)
-		spread := len(agreeing) > len(others) && (a.coordinator == nil || slices.Contains(agreeing, a.coordinator))
-		switch waited := time.Since(start); {
-		case spread && len(others) == 0:
+		includesCoordinator := a.coordinator == nil || slices.Contains(agreeing, a.coordinator)
+		majorityHasChange := includesCoordinator && len(agreeing) > len(others)
+		waited := time.Since(start)
+		switch {
+		case majorityHasChange && len(others) == 0:
 			return nil
-		case spread && waited >= schemaWaitForAll:
+		case majorityHasChange && waited >= schemaWaitForAll:
 			a.hosts = agreeing // the next change does not wait for the others again
 			return nil
 		case waited >= schemaWaitForMajority:

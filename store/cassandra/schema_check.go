@@ -9,10 +9,16 @@ import (
 	"github.com/gocql/gocql"
 )
 
+const (
+	keyspaceNameRead = "SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?"
+	tableCommentRead = "SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?"
+	columnList       = "SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?"
+)
+
 // createHint is appended to errors that CreateSchema would fix.
 const createHint = "create it by starting placed once with --create-schema"
 
-// checkSchema compares what exists with what is needed.
+// checkSchema returns an error if the keyspace, a table or a column is missing, or differs from what placed needs.
 func checkSchema(ctx context.Context, session *driverSession, keyspace string) error {
 	exists, err := keyspaceExists(ctx, session, keyspace)
 	if err != nil {
@@ -30,31 +36,43 @@ func checkSchema(ctx context.Context, session *driverSession, keyspace string) e
 		return err
 	}
 	for _, t := range tables {
-		if found[t.name] == nil {
-			return fmt.Errorf("cassandra: table %s.%s does not exist: %s", keyspace, t.name, createHint)
-		}
-		for c, typ := range t.columnTypes() {
-			switch actual := found[t.name][c]; {
-			case actual == "" && slices.Contains(t.added, c):
-				return fmt.Errorf("cassandra: table %s.%s was made by an older version of placed and has no column %s yet: %s", keyspace, t.name, c, createHint)
-			case actual == "":
-				return fmt.Errorf("cassandra: table %s.%s has no column %s: it was made by another version of placed, or by somebody else", keyspace, t.name, c)
-			case actual != typ:
-				return fmt.Errorf("cassandra: column %s of table %s.%s is of type %s and not %s: it was made by another version of placed, or by somebody else",
-					c, keyspace, t.name, actual, typ)
-			}
+		if err := t.checkColumns(keyspace, found[t.name]); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// checkSchemaVersion refuses tables of another version. If they have no version, only their columns are checked.
+// checkColumns compares the table with found, which has the types of the existing columns, by name.
+func (t *table) checkColumns(keyspace string, found map[string]string) error {
+	if found == nil {
+		return fmt.Errorf("cassandra: table %s.%s does not exist: %s", keyspace, t.name, createHint)
+	}
+	for column, wantType := range t.columnTypes() {
+		foundType := found[column]
+		switch {
+		case foundType == "" && slices.Contains(t.added, column):
+			return fmt.Errorf("cassandra: table %s.%s was made by an older version of placed "+
+				"and has no column %s yet: %s", keyspace, t.name, column, createHint)
+		case foundType == "":
+			return fmt.Errorf("cassandra: table %s.%s has no column %s: "+
+				"it was made by another version of placed, or by somebody else", keyspace, t.name, column)
+		case foundType != wantType:
+			return fmt.Errorf("cassandra: column %s of table %s.%s is of type %s and not %s: "+
+				"it was made by another version of placed, or by somebody else",
+				column, keyspace, t.name, foundType, wantType)
+		}
+	}
+	return nil
+}
+
+// checkSchemaVersion refuses tables of another schemaVersion. It accepts tables that name no version.
 func checkSchemaVersion(ctx context.Context, session *driverSession, keyspace string) error {
 	var comment string
-	err := session.Query("SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = ?", keyspace, boardID).
-		WithContext(ctx).Consistency(gocql.One).Scan(&comment)
+	err := session.querySystemTable(ctx, tableCommentRead, keyspace, boardTable).Scan(&comment)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
-		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %w", keyspace, session.withHostInOneLine(err))
+		return fmt.Errorf("cassandra: look for the version of the tables of keyspace %s: %w",
+			keyspace, session.withHostInOneLine(err))
 	}
 	var version int
 	if _, err := fmt.Sscanf(comment, schemaCommentFormat, &version); err != nil || version == schemaVersion {
@@ -64,13 +82,14 @@ func checkSchemaVersion(ctx context.Context, session *driverSession, keyspace st
 	if version < schemaVersion {
 		advice = "start the version of placed that created them, or use another keyspace"
 	}
-	return fmt.Errorf("cassandra: the tables of keyspace %s are of schema %d, this placed knows %d: %s", keyspace, version, schemaVersion, advice)
+	return fmt.Errorf("cassandra: the tables of keyspace %s are of schema %d, this placed knows %d: %s",
+		keyspace, version, schemaVersion, advice)
 }
 
-// keyspaceExists reports whether a keyspace exists. It needs no grant.
+// keyspaceExists reports whether a keyspace exists. It needs no permission.
 func keyspaceExists(ctx context.Context, session *driverSession, keyspace string) (bool, error) {
 	var name string
-	err := session.Query("SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?", keyspace).WithContext(ctx).Consistency(gocql.One).Scan(&name)
+	err := session.querySystemTable(ctx, keyspaceNameRead, keyspace).Scan(&name)
 	if err != nil && !errors.Is(err, gocql.ErrNotFound) {
 		return false, fmt.Errorf("cassandra: look for keyspace %s: %w", keyspace, session.withHostInOneLine(err))
 	}
@@ -80,16 +99,17 @@ func keyspaceExists(ctx context.Context, session *driverSession, keyspace string
 // findColumns returns the types of all columns, by table and name.
 func findColumns(ctx context.Context, session *driverSession, keyspace string) (map[string]map[string]string, error) {
 	found := map[string]map[string]string{}
-	it := session.Query("SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?", keyspace).
-		WithContext(ctx).Consistency(gocql.One).Iter()
-	for t, c, typ := "", "", ""; it.Scan(&t, &c, &typ); {
-		if found[t] == nil {
-			found[t] = map[string]string{}
+	it := session.querySystemTable(ctx, columnList, keyspace).Iter()
+	var tableName, column, typ string
+	for it.Scan(&tableName, &column, &typ) {
+		if found[tableName] == nil {
+			found[tableName] = map[string]string{}
 		}
-		found[t][c] = typ
+		found[tableName][column] = typ
 	}
 	if err := it.Close(); err != nil {
-		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %w", keyspace, session.withHostInOneLine(err))
+		return nil, fmt.Errorf("cassandra: look for the tables of keyspace %s: %w",
+			keyspace, session.withHostInOneLine(err))
 	}
 	return found, nil
 }

@@ -13,23 +13,20 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// snapshotSlots is how many snapshots of a block are kept. store.Store promises two. The spare slots make it safe for
-// an old and a new owner to write at the same time.
+// snapshotSlots is how many snapshots of a block are kept. A slot is a row of the table snapshots.
+// store.Store promises two snapshots. The spare slots let an old and a new owner write at the same time.
 const snapshotSlots = 4
 
-// Unconditional writes leave timestamps to Cassandra, because its guardrails can refuse those of clients. If two nodes write a snapshot into one slot,
-// the later write wins, whatever its version. At worst one new snapshot is lost. The other slots are untouched.
+// snapshotWrite is a plain write. It leaves the timestamp to Cassandra, which may be set up to refuse the timestamps of
+// clients. So if two nodes write into the same slot, the later write wins, whatever its version. At worst, one new
+// snapshot is lost.
 const (
-	blockInsert   = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
-	blockMarkSeen = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
-	blockList     = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
-
 	snapshotSlotList = "SELECT slot, version FROM KEYSPACE.snapshots WHERE block = ?"
 	snapshotRead     = "SELECT version, data FROM KEYSPACE.snapshots WHERE block = ? AND slot = ?"
 	snapshotWrite    = "INSERT INTO KEYSPACE.snapshots (block, slot, version, data) VALUES (?, ?, ?, ?)"
 )
 
-// slot holds one snapshot of a block. Version 0 means empty.
+// slot says which snapshot a row of the table snapshots holds. Version 0 means that the slot is empty.
 type slot struct {
 	index   int
 	version uint64
@@ -44,7 +41,8 @@ func (s *Store) listSlots(ctx context.Context, b board.BlockID) ([]slot, error) 
 	what := "list the snapshots of " + store.Block(b).String()
 	err := s.request(ctx, requestKind{opSnapshots, store.ClassBlock}, what, func() error {
 		it := s.query(ctx, snapshotSlotList, int(b)).Iter()
-		index, version := 0, int64(0)
+		var index int
+		var version int64
 		for it.Scan(&index, &version) {
 			if index >= 0 && index < snapshotSlots {
 				slots[index] = slot{index, uint64(version)}
@@ -56,8 +54,8 @@ func (s *Store) listSlots(ctx context.Context, b board.BlockID) ([]slot, error) 
 	return slots, err
 }
 
-// PutSnapshot implements store.Store: it overwrites the slot with the lowest version, and does nothing when all of them are
-// newer than snap. One of the same version is replaced.
+// PutSnapshot implements store.Store. It replaces a snapshot of the same version, or else the oldest snapshot.
+// It does nothing if all slots hold newer snapshots.
 func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Snapshot) error {
 	if err := snap.Validate(); err != nil {
 		return err
@@ -66,7 +64,7 @@ func (s *Store) PutSnapshot(ctx context.Context, b board.BlockID, snap store.Sna
 	if err != nil {
 		return err
 	}
-	target := slots[len(slots)-1]
+	target := slots[len(slots)-1] // the oldest, or an empty one
 	for _, sl := range slots {
 		if sl.version == snap.Version {
 			target = sl
@@ -87,42 +85,60 @@ func (s *Store) Snapshot(ctx context.Context, b board.BlockID, maxVersion uint64
 	if err != nil {
 		return store.Snapshot{}, err
 	}
-	s.recordHint(store.Block(b), slots[0].version)
+	s.recordHint(store.Block(b), slots[0].version) // the journal's head is probably near the newest snapshot
 	for _, sl := range slots {
 		if sl.version == 0 || sl.version > maxVersion {
 			continue
 		}
-		var v int64
-		var data []byte
-		err := s.request(ctx, requestKind{opSnapshot, store.ClassBlock}, "snapshot of "+store.Block(b).String(), func() error {
-			return s.query(ctx, snapshotRead, int(b), sl.index).Scan(&v, &data)
-		})
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
+		snap, valid, err := s.readSnapshot(ctx, b, sl.index)
+		if err != nil {
 			return store.Snapshot{}, err
 		}
-		if snap, ok := decodeSnapshot(uint64(v), data); ok && snap.Version <= maxVersion {
+		if valid && snap.Version <= maxVersion { // the slot may have been overwritten since it was listed
 			return snap, nil
 		}
 	}
-	return store.Snapshot{}, fmt.Errorf("cassandra: snapshot of %s up to version %d: %w", store.Block(b), maxVersion, store.ErrNotFound)
+	return store.Snapshot{}, fmt.Errorf("cassandra: snapshot of %s up to version %d: %w",
+		store.Block(b), maxVersion, store.ErrNotFound)
+}
+
+// readSnapshot reads one slot. valid is false if the slot is empty or fails its checksum.
+func (s *Store) readSnapshot(ctx context.Context, b board.BlockID, index int) (_ store.Snapshot, valid bool, _ error) {
+	var version int64
+	var data []byte
+	what := "snapshot of " + store.Block(b).String()
+	err := s.request(ctx, requestKind{opSnapshot, store.ClassBlock}, what, func() error {
+		return s.query(ctx, snapshotRead, int(b), index).Scan(&version, &data)
+	})
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return store.Snapshot{}, false, err
+	}
+	snap, valid := decodeSnapshot(uint64(version), data)
+	return snap, valid, nil
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// snapshotCRC covers the version too: it is stored in another column.
+// snapshotCRC returns the checksum of a snapshot. It also covers the version, which is stored in another column.
 func snapshotCRC(version uint64, data []byte) uint32 {
-	return crc32.Update(crc32.Checksum(binary.LittleEndian.AppendUint64(nil, version), castagnoli), castagnoli, data)
+	versionCRC := crc32.Checksum(binary.LittleEndian.AppendUint64(nil, version), castagnoli)
+	return crc32.Update(versionCRC, castagnoli, data)
 }
 
 // encodeSnapshot puts the checksum before the data.
 func encodeSnapshot(s *store.Snapshot) []byte {
-	b := make([]byte, 0, 4+len(s.Data))
-	return append(binary.LittleEndian.AppendUint32(b, snapshotCRC(s.Version, s.Data)), s.Data...)
+	b := make([]byte, 0, crc32.Size+len(s.Data))
+	b = binary.LittleEndian.AppendUint32(b, snapshotCRC(s.Version, s.Data))
+	return append(b, s.Data...)
 }
 
-func decodeSnapshot(version uint64, b []byte) (store.Snapshot, bool) {
-	if len(b) < 4 || binary.LittleEndian.Uint32(b) != snapshotCRC(version, b[4:]) {
+func decodeSnapshot(version uint64, b []byte) (_ store.Snapshot, valid bool) {
+	if len(b) < crc32.Size {
 		return store.Snapshot{}, false
 	}
-	return store.Snapshot{Version: version, Data: b[4:]}, true
+	checksum, data := binary.LittleEndian.Uint32(b), b[crc32.Size:]
+	if checksum != snapshotCRC(version, data) {
+		return store.Snapshot{}, false
+	}
+	return store.Snapshot{Version: version, Data: data}, true
 }

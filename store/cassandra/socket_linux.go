@@ -6,9 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// configureSocket ends a connection whose data the host's kernel has not acknowledged within the timeout. The driver
-// then opens a new one. TCP doubles its pause after each retransmission, so the old connection could stay silent for
-// as long again as the network was down.
+// configureSocket makes the kernel close a connection if the host does not acknowledge data within the timeout.
+// The driver then opens a new connection. Otherwise the old connection could stay silent long after the network has
+// recovered, because TCP doubles its pause after each retransmission.
 func (d *dialer) configureSocket(_, _ string, socket syscall.RawConn) error {
 	return socket.Control(func(fd uintptr) {
 		// Some sandboxes lack the option. The connection also works without it.

@@ -22,25 +22,27 @@ type Store struct {
 	serial        gocql.SerialConsistency
 	bucketCommits uint64 // store.BucketCommits; tests lower it
 
-	writeLimit   semaphore // conditional writes
+	// Limits of the requests in flight. request.go has their sizes.
+	writeLimit   semaphore // commits and Create
 	rowReadLimit semaphore
 	scanLimit    semaphore
 	otherLimit   semaphore
-	health       health
+
+	health health
 
 	prober  *hostProber
-	probeID uint64 // random; see probeHost
+	probeID uint64 // random; keeps this store's probes apart from those of other nodes
 	clocks  hostClocks
 
 	metrics         *metrics
 	log             *slog.Logger
-	failureLoggedMs atomic.Int64 // when the last failed commit was logged, by the wall clock
+	failureLoggedMs atomic.Int64 // when the last failed write was logged, in Unix milliseconds
+
+	running sync.WaitGroup // the calls that Close waits for
 
 	mu       sync.Mutex // guards what follows
 	closed   bool
 	journals map[store.Partition]progress
-
-	running sync.WaitGroup
 }
 
 var (
@@ -72,7 +74,7 @@ func newStore(session *driverSession, cfg *Config, dataCentre string) *Store {
 	return s
 }
 
-// beginCall registers a call that Close has to wait for; end must follow when there is no error.
+// beginCall registers a call that Close has to wait for. If it returns nil, the caller must call endCall.
 func (s *Store) beginCall() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,11 +90,11 @@ func (s *Store) endCall() { s.running.Done() }
 // Close implements store.Store.
 func (s *Store) Close() error {
 	s.mu.Lock()
-	closed := s.closed
+	wasClosed := s.closed
 	s.closed = true
 	s.mu.Unlock()
 	s.running.Wait()
-	if !closed {
+	if !wasClosed {
 		s.prober.stop()
 		s.closeSession()
 	}
@@ -102,7 +104,8 @@ func (s *Store) Close() error {
 // driverCloseTimeout is how long Close waits for the driver. The driver then goes on closing in the background.
 const driverCloseTimeout = 2 * time.Second
 
-// closeSession bounds the driver's Close, which waits for a reconnection that is under way, and can block for ever.
+// closeSession closes the driver's session, but waits at most driverCloseTimeout. The driver's Close waits for any
+// reconnection that is under way, and that can take forever.
 func (s *Store) closeSession() {
 	closed := make(chan struct{})
 	go func() {

@@ -10,7 +10,7 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// temporaryCodes are Cassandra's answers while nodes are down, starting or busy.
+// temporaryCodes are Cassandra's answers while hosts are down, starting or busy.
 var temporaryCodes = []int{
 	gocql.ErrCodeUnavailable, gocql.ErrCodeOverloaded, gocql.ErrCodeBootstrapping,
 	gocql.ErrCodeReadTimeout, gocql.ErrCodeWriteTimeout, gocql.ErrCodeCASWriteUnknown,
@@ -42,10 +42,10 @@ func IsBusy(err error) bool {
 // authReadFailedText begins Cassandra's message if it cannot read a password or a permission from system_auth.
 const authReadFailedText = "Unable to perform auth"
 
-// errorCode returns the code of the error with which Cassandra has answered.
+// errorCode returns the code of the error with which Cassandra has answered. answered is false for all other errors.
 //
-// If Cassandra cannot read system_auth, it uses the code for a wrong password or a missing permission. Only its message
-// has the cause. errorCode returns the code of that cause.
+// One code is corrected. If Cassandra cannot read system_auth, it answers as if the password were wrong or a
+// permission were missing. Only its message names the real cause, and errorCode returns the code of that cause.
 func errorCode(err error) (code int, answered bool) {
 	if err == nil {
 		return 0, false
