@@ -13,11 +13,11 @@ import (
 //
 //  1. registerBlock adds the block's row. So no block with commits is ever missing from the list.
 //  2. The commit is sent. It may fail, so a row alone does not prove that the block has commits.
-//  3. markHasCommits sets the column seen.
+//  3. markHasCommits marks the row. The mark is the column seen, which means "this block has commits".
 const (
-	blockInsert   = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
-	blockMarkSeen = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
-	blockList     = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
+	blockInsert         = "INSERT INTO KEYSPACE.blocks (board, block) VALUES (?, ?)"
+	blockMarkHasCommits = "INSERT INTO KEYSPACE.blocks (board, block, seen) VALUES (?, ?, true)"
+	blockList           = "SELECT block, seen FROM KEYSPACE.blocks WHERE board = ?"
 )
 
 // registerBlock adds a block to the list.
@@ -34,33 +34,33 @@ func (s *Store) registerBlock(ctx context.Context, b board.BlockID) error {
 // markHasCommits notes that a listed block has a commit. A failure does no harm: Blocks then reads the block's head.
 func (s *Store) markHasCommits(ctx context.Context, b board.BlockID) {
 	start := time.Now()
-	err := s.query(ctx, blockMarkSeen, boardID, int(b)).Exec()
+	err := s.query(ctx, blockMarkHasCommits, boardID, int(b)).Exec()
 	s.metrics.observe(ctx, requestKind{opTouchBlock, store.ClassBlock}, start, err)
 }
 
-// Blocks implements store.Store. It reads the head of each listed block that is not marked as seen, because its first
+// Blocks implements store.Store. It reads the head of each listed block that is not marked, because its first
 // commit may have failed.
 func (s *Store) Blocks(ctx context.Context) ([]board.BlockID, error) {
-	var blocks, unconfirmed []board.BlockID
+	var blocks, unmarked []board.BlockID
 	err := s.request(ctx, requestKind{opBlocks, store.ClassBlock}, "list the blocks", func() error {
 		it := s.query(ctx, blockList, boardID).Iter()
 		for {
 			var block int
-			var seen bool
-			if !it.Scan(&block, &seen) {
+			var hasCommits bool
+			if !it.Scan(&block, &hasCommits) {
 				return it.Close()
 			}
-			if seen {
+			if hasCommits {
 				blocks = append(blocks, board.BlockID(block))
 			} else {
-				unconfirmed = append(unconfirmed, board.BlockID(block))
+				unmarked = append(unmarked, board.BlockID(block))
 			}
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	for _, b := range unconfirmed {
+	for _, b := range unmarked {
 		h, err := s.Head(ctx, store.Block(b))
 		if err != nil {
 			return nil, err

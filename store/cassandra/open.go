@@ -60,7 +60,7 @@ var preparedAtOpen = []string{
 	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead,
 	claimInsert, claimUpdate,
 	journalHeadRead, journalHeadCreate, journalHeadUpdate, journalRowWrite, journalPageRead,
-	blockInsert, blockMarkSeen, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
+	blockInsert, blockMarkHasCommits, blockList, snapshotSlotList, snapshotRead, snapshotWrite,
 	boardRead, formatWrite, serialConsistencyRead,
 	rosterWrite, rosterRead, hostProbeRead,
 }
