@@ -52,8 +52,10 @@ func (s *Store) addJournalCommit(b *gocql.Batch, c *store.Commit, previous uint6
 	} else {
 		b.Query(s.withKeyspace(journalHeadUpdate), version, head, journal, bucket, int64(previous))
 	}
+	// Each row is the entry of one version. A commit has one row, and a part of a restore has many.
 	for i, row := range c.Rows {
-		b.Query(s.withKeyspace(journalRowWrite), notNull(row.Value), journal, bucket, int64(firstVersion)+int64(i))
+		entryVersion := int64(firstVersion) + int64(i)
+		b.Query(s.withKeyspace(journalRowWrite), notNull(row.Value), journal, bucket, entryVersion)
 	}
 }
 

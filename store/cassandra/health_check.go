@@ -49,10 +49,11 @@ func (s *Store) startWriteCheck(done func(error)) {
 // needs: a quorum that writes, the permission to write, and disks with space. It is sent as a batch, because
 // Cassandra checks the disk space for a conditional write only in a batch.
 func (s *Store) checkWrites(ctx context.Context) error {
+	const newFormat, expectedFormat = formatImpossible, formatImpossible
 	b := s.newBatch(ctx)
-	b.Query(s.withKeyspace(formatWrite), formatImpossible, boardID, formatImpossible)
+	b.Query(s.withKeyspace(formatWrite), newFormat, boardID, expectedFormat)
 	start := time.Now()
-	var format int
+	var format int                            // the board's real format; stays 0 if the keyspace has no board yet
 	_, err := s.executeBatch(b, nil, &format) // the answer has the columns id and format
 	s.metrics.observe(ctx, requestKind{op: opMeta}, start, err)
 	boardExists := err == nil && format != 0

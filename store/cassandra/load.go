@@ -128,11 +128,13 @@ func (s *Store) checkAlreadyLoaded(ctx context.Context, part *store.Part) error 
 // partBatch builds the conditional batch of a part.
 func (s *Store) partBatch(ctx context.Context, part *store.Part) *gocql.Batch {
 	commit := &store.Commit{Partition: part.Partition, Head: part.Head, Rows: part.Rows}
-	switch {
-	case part.Partition.IsJournal():
+	if part.Partition.IsJournal() {
 		return s.commitBatch(ctx, commit, versionBefore(part))
-	case part.Head.Version != 0: // only the last part of a shard has a head, so the shard is still at version 0
-		return s.commitBatch(ctx, commit, 0)
+	}
+	isLastPartOfShard := part.Head.Version != 0 // claims and a shard's earlier parts have no head
+	if isLastPartOfShard {
+		const previous = 0 // the earlier parts have written only rows
+		return s.commitBatch(ctx, commit, previous)
 	}
 	return s.headlessPartBatch(ctx, part)
 }

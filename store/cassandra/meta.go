@@ -16,7 +16,8 @@ const (
 		"VALUES (?, ?, ?, ?, ?, ?, ?) IF NOT EXISTS"
 	formatWrite = "UPDATE KEYSPACE.board SET format = ? WHERE id = ? IF format = ?"
 
-	serialConsistencyRead  = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
+	serialConsistencyRead = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
+	// serialConsistencyWrite also has a condition on the format. Without it, the write could create a missing row.
 	serialConsistencyWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? " +
 		"WHERE id = ? IF format = ? AND serial_consistency = null"
 )
@@ -76,19 +77,17 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	applied, err := s.insertBoard(ctx, m)
 	s.metrics.observeCAS(ctx, requestKind{op: opCreate}, start, applied, err)
 	s.recordWriteOutcome(ctx, err)
-	if err == nil && applied {
-		return nil
-	}
-	if err != nil { // the insert may have been applied all the same
+	if err != nil { // the insert may have been applied all the same, so read the row
 		found, readErr := s.readMeta(ctx)
 		if readErr != nil {
 			return fmt.Errorf("cassandra: create the board: %w: %w", store.ErrUnknown, err)
 		}
-		if found == m {
-			return nil
-		}
+		applied = found == m
 	}
-	// Another node may have created the board since Open, which then had no serial consistency to check.
+	if applied {
+		return nil
+	}
+	// The keyspace has a board already. If that board is newer than our call of Open, Open could not check it.
 	if err := s.checkSerial(ctx); err != nil {
 		return err
 	}

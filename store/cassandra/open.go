@@ -126,15 +126,8 @@ func (s *Store) checkSerial(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if stored == nil {
-		// An older release created the board and left the column empty. The first node to connect sets it.
-		// If another node is faster, Cassandra refuses the write, and returns that node's value.
-		err := s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
-			var format int
-			query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion)
-			_, err := query.ScanCAS(&format, &stored)
-			return err
-		})
+	if stored == nil { // an older release created the board, and left the column empty
+		stored, err = s.setSerialIfEmpty(ctx)
 		if err != nil {
 			return err
 		}
@@ -144,4 +137,18 @@ func (s *Store) checkSerial(ctx context.Context) error {
 			"give all nodes the same --cassandra-serial-consistency", *stored, s.serial)
 	}
 	return nil
+}
+
+// setSerialIfEmpty stores this node's serial consistency in a board that has none. If another node was faster,
+// it returns that node's value. Otherwise it returns nil.
+//
+// The write expects store.FormatVersion, because a node opens a board before it can call ExcludeOldReleases.
+func (s *Store) setSerialIfEmpty(ctx context.Context) (existing *string, err error) {
+	err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
+		query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion)
+		var ignoredFormat int // the answer to a refused write has both columns of the condition
+		_, err := query.ScanCAS(&ignoredFormat, &existing)
+		return err
+	})
+	return existing, err
 }
