@@ -18,7 +18,7 @@
 //
 // Each shard, partition of claims and bucket is one Cassandra partition. A commit is one conditional batch in that
 // partition. The batch raises the column head_version from n-1 to n and writes the rows, or it does nothing.
-// For claims, the condition is on the commit's first row instead. Nothing is ever deleted.
+// For claims, the condition is on the commit's first row instead. A commit never deletes a row.
 //
 // If a request times out or its connection breaks, the commit may have been applied, or may be applied later.
 // Commit then returns store.ErrUnknown, and the caller sends the same commit again until the outcome is known.

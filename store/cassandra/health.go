@@ -46,7 +46,7 @@ const (
 )
 
 // recordWriteOutcome records how a conditional write ended, and logs a failure. It ignores a write that failed because
-// the caller cancelled it.
+// the caller cancelled it. The log says "retrying" because the caller of Commit sends a failed commit again.
 func (s *Store) recordWriteOutcome(ctx context.Context, err error) {
 	nowMs := time.Now().UnixMilli()
 	s.health.record(ctx, nowMs, err)

@@ -9,14 +9,14 @@ import (
 	"github.com/gocql/gocql"
 )
 
-// This file uses three words for hosts:
+// This file uses these words for hosts:
 //
-//   - A host is healthy if its last probe succeeded, and it is not suspected.
-//   - A host is suspected from the moment that it is blamed for a failure or for slowness, until its probation ends.
 //   - A host is new until its first probe has succeeded.
-//
-// A suspected host is avoided: requests go there only if no other host has a connection. If no host is healthy, no
-// host is avoided, because the others are no better.
+//   - A host works if its last probe succeeded, however slowly.
+//   - A host is suspected from the moment that it is blamed for a failure or for slowness, until its probation ends.
+//   - A host is healthy if it works and is not suspected.
+//   - A host is avoided if it is suspected and some other host is healthy. Requests go to an avoided host only if no
+//     other host has a connection. If no host is healthy, no host is avoided, because the others are no better.
 
 const (
 	// A probe is slow if it takes longer than slowFactor times the other hosts' latency, plus slowMargin.
@@ -140,7 +140,11 @@ func (j hostJudge) requestFailed(now time.Time, host *gocql.HostInfo, err error)
 	}
 }
 
-// othersAreQuick reports whether the other hosts are so quick that a stalled host would count as slow beside them.
+// othersAreQuick reports whether the other hosts keep up with their load. If they do not, the whole ring is busy, and
+// one host's timeout or overload is not that host's fault.
+//
+// A failed request comes without a latency, so stalledAfter stands in for it. The others are then quick if their median
+// latency is below about half a second.
 func (j hostJudge) othersAreQuick(now time.Time, except *hostRecord) bool {
 	_, median, found := j.othersLatency(now, except)
 	return found && muchSlower(stalledAfter, median)

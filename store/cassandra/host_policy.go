@@ -143,7 +143,10 @@ func (h reportingHost) Mark(err error) {
 }
 
 // replicasFirst returns a policy that picks a partition's replicas in the ring's order, then the other local hosts.
-// It must not shuffle them: after the replication factor is raised, the new replicas are empty until a repair.
+//
+// It must not shuffle the replicas. After the replication factor is raised, the new replicas are empty until a repair,
+// and a quorum of them would find no data. The first replica in the ring's order is an old one. As the coordinator,
+// it usually includes its own copy in the quorum.
 func replicasFirst(dataCentre string) gocql.HostSelectionPolicy {
 	return gocql.TokenAwareHostPolicy(nilSafePolicy{gocql.DCAwareRoundRobinPolicy(dataCentre)})
 }

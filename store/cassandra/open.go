@@ -55,7 +55,8 @@ func checkCluster(ctx context.Context, cfg *Config) (localDataCentre, error) {
 // prepareTriesMax is how many times Open tries to prepare a statement, each time on a random host.
 const prepareTriesMax = 3
 
-// preparedAtOpen lists the statements that a running board uses.
+// preparedAtOpen lists the statements that Open prepares: most of those that a running board uses.
+// The driver prepares any other statement on first use, with the faults that prepare describes.
 var preparedAtOpen = []string{
 	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead,
 	claimInsert, claimUpdate,

@@ -40,7 +40,8 @@ var tables = []table{
 		added:   []string{"serial_consistency"},
 	},
 	{
-		// The shards and the partitions of claims. The column shard is store.Partition.Index. Claims begin at 256.
+		// The shards and the partitions of claims. The column shard is store.Partition.Index.
+		// store.Claims gives the partitions of claims indexes that no shard has.
 		name: "shards",
 		columns: "shard int, key text, head_version bigint static, head blob static, value blob, " +
 			"PRIMARY KEY (shard, key)",
@@ -58,7 +59,8 @@ var tables = []table{
 		columns: "board text, block int, seen boolean, PRIMARY KEY (board, block)",
 	},
 	{
-		// A few snapshots of each block. The column block is a board.BlockID. See snapshots.go and roster.go.
+		// A few snapshots of each block. The column block is a board.BlockID. See snapshots.go.
+		// One more partition, rosterBlock, holds the list of the running placed nodes. See roster.go.
 		name:    "snapshots",
 		columns: "block int, slot int, version bigint, data blob, PRIMARY KEY (block, slot)",
 	},
