@@ -19,7 +19,7 @@ var mutantPatches = []struct{ file, old, new string }{
 	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.ensureChunk(t.Chunk)", "c := f.ensureChunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 	{"store/cassandra/host_policy.go", "if !a.comesLast(", `if mutant == "no-avoiding" || !a.comesLast(`},
-	{"actors/internal/fitness/groups.go", "If(lostTie)", `If(lostTie || mutant == "all-leave" && len(f.Outsiders) > 0)`},
+	{"actors/internal/fitness/sides.go", "If(lostTie)", `If(lostTie || mutant == "all-leave" && len(f.Outsiders) > 0)`},
 	{"actors/settings_actor.go", "a.health.MayPlan()", `(a.health.MayPlan() || mutant == "early-plans")`},
 	{"transport/duties.go", "if needed == 0", `if mutant == "stale-readers" || needed == 0`},
 }

@@ -45,7 +45,7 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 	}
 	// After the clock has jumped ahead, it is not trusted for a while, and the node's shards commit nothing. ClockOff
 	// makes the node hand its shards over, so it is set only if another node can take them.
-	jumped := f.Observed.HasAny(ClockJumped) && f.OthersServe
+	jumped := f.Observed.HasAny(ClockJumped) && f.OthersMayOwn
 	return ClockOff.If(off || jumped) | ClockFarOff.If(off && farFromPeers) | ClockLeads.If(leads)
 }
 
@@ -54,17 +54,17 @@ func (d *Decider) judgeClock(f *Facts) Condition {
 // wrong, and finds nothing.
 func judgeEdgeClock(f *Facts) Condition {
 	peers := f.measuredPeers()
-	hearsOwner := slices.ContainsFunc(peers, func(peer Other) bool { return !peer.Edge })
+	hearsOwner := slices.ContainsFunc(peers, func(peer OtherNode) bool { return !peer.Edge })
 	return (ClockOff | ClockFarOff).If(hearsOwner && !slices.ContainsFunc(peers, hasNearClock))
 }
 
 // measuredPeers returns the peers whose clocks the node has measured.
-func (f *Facts) measuredPeers() []Other {
-	return slices.DeleteFunc(slices.Clone(f.Peers), func(peer Other) bool { return peer.ClockUnknown })
+func (f *Facts) measuredPeers() []OtherNode {
+	return slices.DeleteFunc(slices.Clone(f.Peers), func(peer OtherNode) bool { return peer.ClockUnknown })
 }
 
 // hasNearClock reports whether a peer's clock is within farOffMs of this node's clock.
-func hasNearClock(peer Other) bool { return abs(peer.SkewMs) <= farOffMs }
+func hasNearClock(peer OtherNode) bool { return abs(peer.SkewMs) <= farOffMs }
 
 func abs(n int64) int64 { return max(n, -n) }
 

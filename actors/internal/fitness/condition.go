@@ -13,8 +13,8 @@
 //   - A finding is one statement about a node, such as Slow. A node's condition is the set of its findings.
 //     "The node finds Slow" means that it adds Slow to its condition.
 //   - A peer is another member of the cluster whose status message has arrived lately.
-//   - A node's group is the node and its peers. A split cluster has several groups.
-//   - An outsider is a node that runs, according to the roster in the store, but is not in this node's group.
+//   - A node's side is the node and its peers. A split cluster has several sides.
+//   - An outsider is a node that runs, according to the roster in the store, but is not in this node's side.
 //   - A node takes players if the load balancer should send players to it.
 //   - An edge is a node that owns nothing. It uses the store of its owner, the one node that owns everything.
 //     That node is also called a sole owner.
@@ -57,8 +57,8 @@ const (
 	StoreLost    // the store works for a peer, but not for this node
 	RecordsStale // other nodes may have stored changes that this node could not read
 	TilesStale   // the node may lack tiles, or not know who may see them; only with RecordsStale or RecordsLate
-	CutOff       // another group serves the board (see groups.go), or the node reaches too few members
-	LostTieBreak // an equal group serves the board too, and takes the players
+	CutOff       // another side serves the board (see sides.go), or the node reaches too few members
+	LostTieBreak // an equal side serves the board too, and takes the players
 	Refused      // the node has the wrong key or keyspace
 	Slow         // the store latency or the timer lag has reached slowMs, and other nodes are clearly quicker
 	Unstable     // the node is Interrupted, and other nodes can take over
@@ -72,14 +72,14 @@ const (
 	// Releases up to 0.6.0 ignore the findings from here on.
 
 	// ReportedV2 is set in every condition that Decide returns. It distinguishes this release from 0.6.0, which neither
-	// answers clock probes nor ranks groups.
+	// answers clock probes nor ranks sides.
 	ReportedV2
 	TimersLate     // a symptom: at least one timer has fired late recently
 	StoreLate      // a symptom: at least one call to the store was slow recently
 	RecordsLate    // the node is late in reading what others have stored; no fault, as overload may be the cause
 	BehindBalancer // a load balancer checks the node regularly
 	HasPlayers     // the node has websockets
-	OtherKey       // the node's session key is not the board's; no fault if all nodes have that key
+	KeyMismatch    // the node's session key is not the board's; no fault if all nodes have that key
 	Full           // the node has nearly as many websockets as it allows
 	Overflowing    // the node is Full, and a peer has room
 )

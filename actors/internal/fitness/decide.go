@@ -47,7 +47,7 @@ type Decider struct {
 	noStore, recordsLate     hold
 	recordsStale, tilesStale hold
 
-	groups     groups
+	sides      sides
 	overloaded hold  // the node has lacked processor time lately
 	excused    timer // runs while the node has a fault that overload may explain
 	pace       pace
@@ -68,7 +68,7 @@ func (d *Decider) Decide(f *Facts) Condition {
 	c |= NoStore.If(d.noStore.update(f.NowMs, noStore, StoreGraceMs))
 	if !f.SoleOwner { // no other node could take over the duties of a sole owner
 		c |= d.judgeStore(f, noStore)
-		c |= d.groups.judge(f, d.last)
+		c |= d.sides.judge(f, d.last)
 		c |= d.pace.judge(f, noStore, f.NowMs-d.lastMs)
 		c |= d.judgeClock(f)
 		c = d.excuseOverload(f, c)
@@ -117,11 +117,11 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 	// For an edge, half of the cluster is enough, counting the edge itself. So in a cluster of one owner and one edge,
 	// the edge keeps showing the board when the owner dies.
 	heard := 1 + len(f.Peers) // including this node
-	hearsOnlyHalf := f.Missing == heard
-	inMinority := f.Missing > heard || (hearsOnlyHalf && !f.Edge)
+	hearsOnlyHalf := f.MissingMembers == heard
+	inMinority := f.MissingMembers > heard || (hearsOnlyHalf && !f.Edge)
 	outOfTouch := inMinority && f.StoreSilentMs > outOfTouchMs
 	// A long gap between two decisions means that the process was frozen, while the other members may have gone on.
-	wasFrozen := f.Expected > 0 && f.NowMs-d.lastMs > outOfTouchMs
+	wasFrozen := f.ExpectedMembers > 0 && f.NowMs-d.lastMs > outOfTouchMs
 	// Stale records stay stale for as long as the store is silent.
 	missesChanges := storeSilent && (storeLost || d.recordsStale.isActive(d.lastMs))
 	isStuck := lacksSettingsMs >= longGraceMs
@@ -141,12 +141,12 @@ func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
 }
 
 // reportsWorkingStore reports whether a peer is newer than release 0.5.0, and says that it can use the store.
-func reportsWorkingStore(peer Other) bool {
+func reportsWorkingStore(peer OtherNode) bool {
 	return peer.Condition.HasAny(Reported) && !peer.Condition.HasAny(NoStore)
 }
 
 // reportsQuickStore reports whether a peer says that it can use the store without delays.
-func reportsQuickStore(peer Other) bool {
+func reportsQuickStore(peer OtherNode) bool {
 	return reportsWorkingStore(peer) && !peer.Condition.HasAny(Lagging)
 }
 
@@ -167,7 +167,7 @@ func (w *settingsWait) update(f *Facts) int64 {
 
 // hasRoomElsewhere reports whether the balancer could send newcomers to a peer.
 func (f *Facts) hasRoomElsewhere() bool {
-	return slices.ContainsFunc(f.Peers, func(peer Other) bool {
+	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool {
 		c := peer.Condition
 		isReachable := c.HasAny(BehindBalancer) || !f.Observed.HasAny(BehindBalancer)
 		return isReachable && !c.HasAny(Full) && peer.takesPlayers()

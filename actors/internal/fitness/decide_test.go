@@ -13,12 +13,12 @@ func TestDecide(t *testing.T) {
 		hour     = 3_600_000
 		outdated = duty.ShowTiles | duty.ShowRecords | duty.TakePlayers
 	)
-	owner := func(skewMs int64) Other { return Other{Address: "a", SkewMs: skewMs, Condition: Reported} }
-	edge := func(skewMs int64, c Condition) Other {
-		return Other{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
+	owner := func(skewMs int64) OtherNode { return OtherNode{Address: "a", SkewMs: skewMs, Condition: Reported} }
+	edge := func(skewMs int64, c Condition) OtherNode {
+		return OtherNode{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
 	}
-	rivals := func(c Condition) []Other {
-		return []Other{{Address: "a", Condition: Reported | ReportedV2 | c, Group: []string{"a", "b"}}}
+	rivals := func(c Condition) []OtherNode {
+		return []OtherNode{{Address: "a", Condition: Reported | ReportedV2 | c, Side: []string{"a", "b"}}}
 	}
 	for name, c := range map[string]struct {
 		facts Facts
@@ -26,45 +26,45 @@ func TestDecide(t *testing.T) {
 	}{
 		"a single node without its store": {Facts{StoreSilentMs: hour, StoreLatency: always(hour)}, 0},
 		"an owner, whatever its edges say": {
-			Facts{SoleOwner: true, WritesFail: true, Peers: []Other{edge(hour, 0), edge(hour, 0)}}, 0,
+			Facts{SoleOwner: true, WritesFail: true, Peers: []OtherNode{edge(hour, 0), edge(hour, 0)}}, 0,
 		},
-		"the only edge of a dead owner": {Facts{Edge: true, StoreSilentMs: hour, Missing: 1}, 0},
+		"the only edge of a dead owner": {Facts{Edge: true, StoreSilentMs: hour, MissingMembers: 1}, 0},
 		"two edges of a dead owner": {
-			Facts{Edge: true, StoreSilentMs: hour, Missing: 1, Peers: []Other{edge(0, NoStore)}}, 0,
+			Facts{Edge: true, StoreSilentMs: hour, MissingMembers: 1, Peers: []OtherNode{edge(0, NoStore)}}, 0,
 		},
-		"an edge that hears nobody": {Facts{Edge: true, StoreSilentMs: hour, Missing: 2}, outdated},
+		"an edge that hears nobody": {Facts{Edge: true, StoreSilentMs: hour, MissingMembers: 2}, outdated},
 		"an edge of a private board without its owner": {
-			Facts{Edge: true, StoreSilentMs: hour, Private: true, Peers: []Other{edge(0, 0)}}, outdated | duty.Own,
+			Facts{Edge: true, StoreSilentMs: hour, Private: true, Peers: []OtherNode{edge(0, 0)}}, outdated | duty.Own,
 		},
-		"an edge whose clock is 2 s off":     {Facts{Edge: true, Peers: []Other{owner(2000)}}, 0},
-		"an edge whose clock is an hour off": {Facts{Edge: true, Peers: []Other{owner(hour)}}, duty.All &^ duty.ShowTiles},
-		"edges that agree against the owner": {Facts{Edge: true, Peers: []Other{owner(hour), edge(0, 0)}}, 0},
-		"the later of two clocks":            {Facts{Peers: []Other{owner(-hour)}}, duty.Plan},
-		"the earlier of two clocks":          {Facts{Peers: []Other{owner(hour)}}, 0},
+		"an edge whose clock is 2 s off":     {Facts{Edge: true, Peers: []OtherNode{owner(2000)}}, 0},
+		"an edge whose clock is an hour off": {Facts{Edge: true, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"edges that agree against the owner": {Facts{Edge: true, Peers: []OtherNode{owner(hour), edge(0, 0)}}, 0},
+		"the later of two clocks":            {Facts{Peers: []OtherNode{owner(-hour)}}, duty.Plan},
+		"the earlier of two clocks":          {Facts{Peers: []OtherNode{owner(hour)}}, 0},
 		"a clock that is 1 s off": {
-			Facts{Peers: []Other{owner(1000), owner(1000)}}, duty.Own | duty.Plan,
+			Facts{Peers: []OtherNode{owner(1000), owner(1000)}}, duty.Own | duty.Plan,
 		},
-		"the store outvotes one of two clocks":        {Facts{StoreSkewMs: hour, Peers: []Other{owner(hour)}}, duty.All &^ duty.ShowTiles},
-		"two clocks outvote the store":                {Facts{StoreSkewMs: hour, Peers: []Other{owner(0)}}, 0},
+		"the store outvotes one of two clocks":        {Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"two clocks outvote the store":                {Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(0)}}, 0},
 		"a single node and a store with another time": {Facts{StoreSkewMs: hour}, 0},
-		"one of two nodes that hears nothing":         {Facts{StoreSilentMs: hour, Missing: 1}, outdated},
-		"an older release has not noticed the outage": {Facts{StoreSilentMs: hour, Peers: []Other{{Address: "a"}}}, 0},
-		"only writes fail":                            {Facts{WritesFail: true, Peers: []Other{owner(0)}}, duty.Own | duty.TakePlayers},
-		"a first node with the wrong keyspace":        {Facts{ForeignNodes: 2}, duty.TakePlayers},
-		"a lone node that refuses one other":          {Facts{ForeignNodes: 1}, 0},
+		"one of two nodes that hears nothing":         {Facts{StoreSilentMs: hour, MissingMembers: 1}, outdated},
+		"an older release has not noticed the outage": {Facts{StoreSilentMs: hour, Peers: []OtherNode{{Address: "a"}}}, 0},
+		"only writes fail":                            {Facts{WritesFail: true, Peers: []OtherNode{owner(0)}}, duty.Own | duty.TakePlayers},
+		"a first node with the wrong keyspace":        {Facts{ForeignClusterSize: 2}, duty.TakePlayers},
+		"a lone node that refuses one other":          {Facts{ForeignClusterSize: 1}, 0},
 		"a node without processor time": {
-			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}}, outdated | duty.Own,
+			Facts{TimerLag: always(600), Peers: []OtherNode{owner(0), owner(0)}}, outdated | duty.Own,
 		},
 		"a node that is refused at its start": {Facts{LockedOut: true}, duty.All &^ duty.Write},
-		"a node that a wrong node refuses":    {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(OtherKey)}, 0},
-		"a wrong key beside a right one":      {Facts{Observed: OtherKey | BehindBalancer, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
-		"a peer has adopted the common key":   {Facts{Observed: OtherKey, Peers: rivals(0)}, 0},
+		"a node that a wrong node refuses":    {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(KeyMismatch)}, 0},
+		"a wrong key beside a right one":      {Facts{Observed: KeyMismatch | BehindBalancer, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
+		"a peer has adopted the common key":   {Facts{Observed: KeyMismatch, Peers: rivals(0)}, 0},
 		"a slow node beside spare nodes": {
-			Facts{TimerLag: always(600), Peers: []Other{owner(0), owner(0)}, Outsiders: slices.Repeat(rivals(CutOff), 3)},
+			Facts{TimerLag: always(600), Peers: []OtherNode{owner(0), owner(0)}, Outsiders: slices.Repeat(rivals(CutOff), 3)},
 			outdated | duty.Own,
 		},
-		"all have another key":                    {Facts{Observed: OtherKey, Peers: rivals(OtherKey)}, 0},
-		"players, and a larger group without any": {Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0},
+		"all have another key":                    {Facts{Observed: KeyMismatch, Peers: rivals(KeyMismatch)}, 0},
+		"players, and a larger side without any":  {Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0},
 		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
 		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
 		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
@@ -72,10 +72,10 @@ func TestDecide(t *testing.T) {
 		"a late node misses its late peers": {
 			Facts{TimerLag: always(400), Outsiders: rivals(Lagging | TimersLate)}, duty.ShowTiles | duty.ShowRecords,
 		},
-		"a busy node":             {Facts{TimerLag: always(400), Peers: []Other{owner(0), owner(0)}}, 0},
-		"all lack processor time": {Facts{TimerLag: always(600), Peers: []Other{edge(0, Lagging), edge(0, Lagging)}}, 0},
-		"a larger group that is stopping": {
-			Facts{Outsiders: []Other{{Condition: Draining, Group: []string{"a", "b"}}}}, 0,
+		"a busy node":             {Facts{TimerLag: always(400), Peers: []OtherNode{owner(0), owner(0)}}, 0},
+		"all lack processor time": {Facts{TimerLag: always(600), Peers: []OtherNode{edge(0, Lagging), edge(0, Lagging)}}, 0},
+		"a larger side that is stopping": {
+			Facts{Outsiders: []OtherNode{{Condition: Draining, Side: []string{"a", "b"}}}}, 0,
 		},
 	} {
 		var d Decider
@@ -92,7 +92,7 @@ func TestDecide(t *testing.T) {
 // After a freeze, old messages make all look well. The node must still catch up before it shows anything.
 func TestThawedNodeCatchesUpFirst(t *testing.T) {
 	var d Decider
-	f := Facts{Expected: 2, Peers: []Other{{}, {}}}
+	f := Facts{ExpectedMembers: 2, Peers: []OtherNode{{}, {}}}
 	d.Decide(&f)
 	f.NowMs += 60_000
 	if duties := d.Decide(&f).Duties(); duties.Has(duty.ShowTiles) || duties.Has(duty.ShowRecords) {
@@ -115,8 +115,8 @@ func always(ms int64) Delays { return Delays{ms, ms, ms} }
 
 func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 	var d Decider
-	late := Other{Condition: Lagging | TimersLate, Group: []string{"b", "c"}}
-	f := Facts{Address: "a", TimerLag: always(400), Outsiders: []Other{late}}
+	late := OtherNode{Condition: Lagging | TimersLate, Side: []string{"b", "c"}}
+	f := Facts{Address: "a", TimerLag: always(400), Outsiders: []OtherNode{late}}
 	for ; f.NowMs < 2*overloadPatienceMs; f.NowMs += 1000 {
 		duties := d.Decide(&f).Duties()
 		if duties.Has(duty.ShowTiles) || duties.SendsViewersAway() != (f.NowMs >= overloadPatienceMs) {
@@ -128,8 +128,8 @@ func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 // A node may have missed a removal during a freeze. It cannot catch up while the store is down for all.
 func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 	var d Decider
-	peer := Other{Condition: Reported | NoStore}
-	f := Facts{TimerLag: always(400), Expected: 2, Peers: []Other{peer, peer}}
+	peer := OtherNode{Condition: Reported | NoStore}
+	f := Facts{TimerLag: always(400), ExpectedMembers: 2, Peers: []OtherNode{peer, peer}}
 	d.Decide(&f)
 	for f.NowMs = 10_000; f.NowMs < 40_000; f.NowMs += 1000 {
 		f.StoreSilentMs = f.NowMs
@@ -142,7 +142,7 @@ func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 // A laptop's clock may jump when its time service starts. No other machine could do better.
 func TestJumpOfTheOnlyClockIsNoFault(t *testing.T) {
 	for _, othersServe := range []bool{false, true} {
-		found := new(Decider).Decide(&Facts{Observed: ClockJumped, OthersServe: othersServe})
+		found := new(Decider).Decide(&Facts{Observed: ClockJumped, OthersMayOwn: othersServe})
 		if _, faulty := found.Fault(""); faulty != othersServe || found.Duties().Has(duty.Plan) {
 			t.Errorf("others serve: %v; faulty: %v; the node may %q", othersServe, faulty, found.Duties())
 		}

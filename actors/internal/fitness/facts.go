@@ -26,25 +26,25 @@ type Facts struct {
 	SettingsVersion uint64 // the newest version that the node has read
 	Private         bool   // the settings of that version make the board private
 
-	Peers         []Other // the other members whose status has arrived lately
-	Outsiders     []Other // the nodes that run according to the roster, but are not peers
-	Expected      int     // how many other members should be running
-	Missing       int     // how many expected members have fallen silent without announcing that they stop
-	PeersSilentMs int64   // the time since a status last arrived from any member; 0 before the first status
-	KeepsCrashing bool    // a peer reports that this node keeps crashing, which a new process cannot know itself
-	OthersServe   bool    // gossip knows another node that may own shards and regions
-	Isolated      bool    // gossip works, but the actors' messages reach too few of the other members
-	ForeignNodes  int     // clusters that serve another board may try to join this node; the size of the largest
-	LockedOut     bool    // the nodes that this node should join have refused it ever since its start
+	Peers              []OtherNode // the other members whose status has arrived lately
+	Outsiders          []OtherNode // the nodes that run according to the roster, but are not peers
+	ExpectedMembers    int         // how many other members should be running
+	MissingMembers     int         // how many expected members have fallen silent without announcing that they stop
+	PeersSilentMs      int64       // the time since a status last arrived from any member; 0 before the first status
+	KeepsCrashing      bool        // a peer reports that this node keeps crashing, which a new process cannot know itself
+	OthersMayOwn       bool        // gossip knows another node that may own shards and regions
+	Isolated           bool        // gossip works, but the actors' messages reach too few of the other members
+	ForeignClusterSize int         // clusters that serve another board may try to join this node; the size of the largest
+	LockedOut          bool        // the nodes that this node should join have refused it ever since its start
 }
 
 // Delays summarises the last few measurements of a delay.
 type Delays struct {
-	BestMs, TypicalMs, WorstMs int64 // the minimum, the median and the maximum
+	MinMs, MedianMs, MaxMs int64 // the minimum, the median and the maximum
 }
 
-// Other is what a node knows about a peer or an outsider.
-type Other struct {
+// OtherNode is what a node knows about a peer or an outsider.
+type OtherNode struct {
 	Address         string
 	Condition       Condition
 	SettingsVersion uint64
@@ -55,32 +55,32 @@ type Other struct {
 	ClockUnknown bool  // the peer's clock has not been measured yet
 
 	// This field is set only for an outsider.
-	Group []string // the addresses of the outsider and its peers, sorted
+	Side []string // the addresses of the outsider and its peers, sorted
 }
 
-func (o Other) takesPlayers() bool { return o.Condition.Duties().Has(duty.TakePlayers) }
+func (o OtherNode) takesPlayers() bool { return o.Condition.Duties().Has(duty.TakePlayers) }
 
-// Group returns the addresses of the node and its peers, sorted.
-func (f *Facts) Group() []string {
-	group := []string{f.Address}
+// Side returns the addresses of the node and its peers, sorted.
+func (f *Facts) Side() []string {
+	side := []string{f.Address}
 	for _, peer := range f.Peers {
-		group = append(group, peer.Address)
+		side = append(side, peer.Address)
 	}
-	slices.Sort(group)
-	return group
+	slices.Sort(side)
+	return side
 }
 
 // OthersTakePlayers reports whether another node takes players. A locked-out node cannot tell, and assumes so.
 func (f *Facts) OthersTakePlayers() bool {
-	return f.LockedOut || slices.ContainsFunc(slices.Concat(f.Peers, f.Outsiders), Other.takesPlayers)
+	return f.LockedOut || slices.ContainsFunc(slices.Concat(f.Peers, f.Outsiders), OtherNode.takesPlayers)
 }
 
 // anyPeerWithout reports whether some peer has none of the findings.
 func (f *Facts) anyPeerWithout(findings Condition) bool {
-	return slices.ContainsFunc(f.Peers, func(peer Other) bool { return !peer.Condition.HasAny(findings) })
+	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool { return !peer.Condition.HasAny(findings) })
 }
 
 // lacksSettings reports whether a peer has newer settings than this node.
 func (f *Facts) lacksSettings() bool {
-	return slices.ContainsFunc(f.Peers, func(peer Other) bool { return peer.SettingsVersion > f.SettingsVersion })
+	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool { return peer.SettingsVersion > f.SettingsVersion })
 }

@@ -52,21 +52,21 @@ type pace struct {
 // judge returns the node's symptoms and faults. sinceDecisionMs is the time since the previous call.
 func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	stoodStill := sinceDecisionMs > interruptionMs
-	timersLate := p.timersLate.update(f.NowMs, stoodStill || f.TimerLag.WorstMs >= laggingMs, newsMs)
-	storeLate := p.storeLate.update(f.NowMs, f.StoreLatency.WorstMs >= laggingMs, slowHoldMs)
-	typicalMs := max(f.StoreLatency.TypicalMs, f.TimerLag.TypicalMs)
+	timersLate := p.timersLate.update(f.NowMs, stoodStill || f.TimerLag.MaxMs >= laggingMs, newsMs)
+	storeLate := p.storeLate.update(f.NowMs, f.StoreLatency.MaxMs >= laggingMs, slowHoldMs)
+	typicalMs := max(f.StoreLatency.MedianMs, f.TimerLag.MedianMs)
 	interrupted := p.trackInterruptions(f, timersLate || typicalMs >= laggingMs)
 	panicking := p.trackPanics(f)
 	symptoms := Lagging.If(typicalMs >= laggingMs) | TimersLate.If(timersLate) | StoreLate.If(storeLate) |
 		Interrupted.If(interrupted || panicking)
 
-	starvingMs := p.starving.update(f.NowMs, f.TimerLag.TypicalMs >= slowMs)
+	starvingMs := p.starving.update(f.NowMs, f.TimerLag.MedianMs >= slowMs)
 	halfArePunctual := f.isHalf(f.healthyWithout(TimersLate))
 	wasSlow := p.slow.isActive(f.NowMs)
 	starves := starvingMs >= newsMs && (wasSlow || halfArePunctual)
 	// Require two quick peers, because one may just be lucky with an uneven store.
 	quickStores := f.healthyWithout(StoreLate)
-	waitingMs := p.waiting.update(f.NowMs, f.StoreLatency.BestMs >= slowMs)
+	waitingMs := p.waiting.update(f.NowMs, f.StoreLatency.MinMs >= slowMs)
 	waitsForStore := waitingMs >= newsMs && quickStores >= 2 && f.isHalf(quickStores)
 	staysSlow := wasSlow && typicalMs >= slowMs
 	slow := p.slow.update(f.NowMs, starves || waitsForStore || staysSlow, slowHoldMs)
@@ -81,7 +81,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	halfAreHealthy := f.isHalf(f.healthyWithout(0))
 	// A node that reaches neither the store nor any other node cannot count the healthy nodes. If it expects at least
 	// two other members, it assumes that its own network has failed.
-	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.Expected > 1 && noStore
+	unplugged := len(f.Peers)+len(f.Outsiders) == 0 && f.ExpectedMembers > 1 && noStore
 	faults := Slow.If(slow) | (RecordsLate | TilesStale).If(starved) |
 		Unstable.If(unstable || panicking) | Crashing.If(f.KeepsCrashing || panicking)
 	return symptoms | faults.If(halfAreHealthy || unplugged)
@@ -93,7 +93,7 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 // Interruptions do not count in a cluster of two, where the node cannot tell which side is at fault. Nor do they count
 // if the node itself is late, because the peers' statuses may then wait in its sockets.
 func (p *pace) trackInterruptions(f *Facts, isLate bool) (interrupted bool) {
-	silence := f.Expected > 1 && f.PeersSilentMs > interruptionMs
+	silence := f.ExpectedMembers > 1 && f.PeersSilentMs > interruptionMs
 	begins := silence && !p.inInterruption && !isLate
 	p.inInterruption = silence
 	p.justInterrupted.update(f.NowMs, silence, newsMs)
@@ -138,11 +138,11 @@ func (f *Facts) isHalf(nodes int) bool {
 	return 2*nodes >= all
 }
 
-// Overloaded returns what most nodes of the group wait for, if anything. own is this node's condition.
+// Overloaded returns what most nodes of the side wait for, if anything. own is this node's condition.
 func (f *Facts) Overloaded(own Condition) []board.Resource {
-	group := append([]Other{{Condition: own}}, f.Peers...)
+	side := append([]OtherNode{{Condition: own}}, f.Peers...)
 	lagging, withLateTimers := 0, 0
-	for _, member := range group {
+	for _, member := range side {
 		if member.Condition.HasAny(Lagging) {
 			lagging++
 		}
@@ -151,9 +151,9 @@ func (f *Facts) Overloaded(own Condition) []board.Resource {
 		}
 	}
 	switch {
-	case 2*lagging <= len(group):
+	case 2*lagging <= len(side):
 		return nil
-	case 2*withLateTimers > len(group): // without processor time, the store seems slow too
+	case 2*withLateTimers > len(side): // without processor time, the store seems slow too
 		return []board.Resource{board.ResourceProcessors}
 	}
 	return []board.Resource{board.ResourceStore}

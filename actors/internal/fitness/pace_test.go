@@ -31,12 +31,12 @@ func playOverload(seed uint64, nodes int, delays delaysAt, check func(second, no
 				timers[n][second%5], probes[n][second%5] = delays(random, n)
 			}
 			f := Facts{
-				NowMs: int64(second) * 1000, Address: fmt.Sprint(n), Expected: nodes - 1,
+				NowMs: int64(second) * 1000, Address: fmt.Sprint(n), ExpectedMembers: nodes - 1,
 				TimerLag: summary(timers[n]), StoreLatency: summary(probes[n]),
 			}
 			for peer := range nodes {
 				if peer != n {
-					f.Peers = append(f.Peers, Other{Condition: conditions[peer][second-1-random.IntN(2)]})
+					f.Peers = append(f.Peers, OtherNode{Condition: conditions[peer][second-1-random.IntN(2)]})
 				}
 			}
 			conditions[n][second] = deciders[n].Decide(&f)
@@ -91,7 +91,7 @@ func TestOneSlowNodeIsNoOverload(t *testing.T) {
 // A node that wakes up decides before it has read the statuses that wait for it. They must not count as missing.
 func TestHiccupsAreNoFault(t *testing.T) {
 	var d Decider
-	f := Facts{Expected: 2, Peers: []Other{{Condition: Reported}, {Condition: Reported}}}
+	f := Facts{ExpectedMembers: 2, Peers: []OtherNode{{Condition: Reported}, {Condition: Reported}}}
 	for _, gapMs := range slices.Repeat([]int64{1000, 1000, 4000, 10}, 10) {
 		f.NowMs += gapMs
 		f.PeersSilentMs, f.StoreSilentMs = gapMs, gapMs
@@ -104,7 +104,7 @@ func TestHiccupsAreNoFault(t *testing.T) {
 // Under overload, a silent store proves no fault at first. The node must still hide what may have been removed.
 func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 	var d Decider
-	f := Facts{Private: true, StoreSilentMs: 3000, Peers: []Other{{Condition: Reported | Lagging}}}
+	f := Facts{Private: true, StoreSilentMs: 3000, Peers: []OtherNode{{Condition: Reported | Lagging}}}
 	for ; f.NowMs <= longGraceMs; f.NowMs += 1000 {
 		found := d.Decide(&f)
 		_, blamed := found.Fault("")
@@ -119,10 +119,10 @@ func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
 	for symptom, want := range map[Condition]bool{0: true, TimersLate: false, Interrupted: false} {
 		var d Decider
-		f, unstable := Facts{Expected: 2}, false
+		f, unstable := Facts{ExpectedMembers: 2}, false
 		for _, silentMs := range slices.Repeat([]int64{1000, 2000, 3000, 0, 0, 0}, 2) {
-			peer := Other{Condition: Reported | symptom.If(silentMs == 0)} // the news comes after the silence
-			f.NowMs, f.PeersSilentMs, f.Peers = f.NowMs+1000, silentMs, []Other{peer, peer}
+			peer := OtherNode{Condition: Reported | symptom.If(silentMs == 0)} // the news comes after the silence
+			f.NowMs, f.PeersSilentMs, f.Peers = f.NowMs+1000, silentMs, []OtherNode{peer, peer}
 			unstable = d.Decide(&f).HasAny(Unstable) || unstable
 		}
 		if unstable != want {
@@ -137,7 +137,7 @@ func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
 		var d Decider
 		f := Facts{Address: "a", TimerLag: always(lagMs)}
 		d.Decide(&f)
-		f.Outsiders = []Other{{Group: []string{"b", "c"}}}
+		f.Outsiders = []OtherNode{{Side: []string{"b", "c"}}}
 		for f.NowMs < 60_000 && !d.Decide(&f).HasAny(CutOff) {
 			f.NowMs += 1000
 		}
@@ -151,8 +151,8 @@ func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
 func TestLateNodeShowsAPublicBoardOnlyWithTheNewestSettings(t *testing.T) {
 	for peersVersion, wantShown := range map[uint64]bool{7: true, 8: false} {
 		var d Decider
-		peer := Other{Condition: Reported, SettingsVersion: peersVersion}
-		f := Facts{SettingsVersion: 7, StoreSilentMs: 3000, Peers: []Other{peer}}
+		peer := OtherNode{Condition: Reported, SettingsVersion: peersVersion}
+		f := Facts{SettingsVersion: 7, StoreSilentMs: 3000, Peers: []OtherNode{peer}}
 		d.Decide(&f)
 		f.NowMs += StoreGraceMs
 		if shown := d.Decide(&f).Duties().Has(duty.ShowTiles); shown != wantShown {

@@ -57,7 +57,7 @@ func (h *Health) CheckWrite() error {
 func (h *Health) ClockAheadMs() int64 { return h.current().facts.ClockAheadMs() }
 
 // StoreLatencyMs returns how long a call to the store typically takes, including the wait for the processor.
-func (h *Health) StoreLatencyMs() int64 { return h.current().facts.StoreLatency.TypicalMs }
+func (h *Health) StoreLatencyMs() int64 { return h.current().facts.StoreLatency.MedianMs }
 
 // current returns the newest decision. If the clock has jumped since that decision, current decides again, so that no
 // change is stored with a wrong time. Unlike Duties, current does not check the decision's age. That check detects a
@@ -103,13 +103,13 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		TimerLag:        h.timerLagMs.summary(),
 		SettingsVersion: n.Rules().Version(),
 		Private:         n.Settings().Private,
-		OthersServe:     n.OthersServe(),
+		OthersMayOwn:    n.OthersServe(),
 	}
 	f.Observed |= fitness.Joining.If(n.Network != nil && !h.joined.Load())
 	f.Observed |= fitness.ClockJumped.If(!clockTrusted)
 	f.Observed |= fitness.Loading.If(n.Loading.Count() > 0)
 	f.Observed |= fitness.Draining.If(n.Draining.Load())
-	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.OtherKey.If(n.OtherKey)
+	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.KeyMismatch.If(n.OtherKey)
 	if readDemand := n.Demand.Load(); readDemand != nil {
 		demand := (*readDemand)()
 		f.Observed |= fitness.BehindBalancer.If(demand.BehindBalancer) | fitness.Full.If(demand.Full)
@@ -118,7 +118,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		h.peers.addFacts(&f)
 		f.LockedOut = n.Network.LockedOut()
 		for _, refused := range n.Network.Refused() {
-			f.ForeignNodes = max(f.ForeignNodes, refused.Nodes)
+			f.ForeignClusterSize = max(f.ForeignClusterSize, refused.Nodes)
 		}
 	}
 	h.contact.addFacts(&f)
@@ -179,7 +179,7 @@ func (h *Health) KeepStoreContact() {
 	h.contact.run(func() rosterEntry {
 		d := h.decide()
 		h.fetchOutsidersSettings(&d.facts)
-		return rosterEntry{Condition: d.condition, SettingsVersion: d.facts.SettingsVersion, Group: d.facts.Group()}
+		return rosterEntry{Condition: d.condition, SettingsVersion: d.facts.SettingsVersion, Side: d.facts.Side()}
 	})
 }
 

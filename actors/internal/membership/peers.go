@@ -159,7 +159,7 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 			// An edge is ready even without the store, so it never counts as having the store.
 			condition = fitness.NoStore.If(!status.Ready || m.Edge)
 		}
-		f.Peers = append(f.Peers, fitness.Other{
+		f.Peers = append(f.Peers, fitness.OtherNode{
 			Address: m.Address, Condition: condition, Edge: m.Edge,
 			SkewMs: status.SkewMs(wallMs, monoMs), ClockUnknown: !status.ClockMeasured(),
 			SettingsVersion: status.SettingsVersion,
@@ -167,8 +167,8 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 	}
 	p.members.forgetReplaced(monoMs)
 	missing, stopped := p.members.absent(monoMs)
-	f.Missing = len(missing)
-	f.Expected = len(p.members) - len(stopped)
+	f.MissingMembers = len(missing)
+	f.ExpectedMembers = len(p.members) - len(stopped)
 	f.KeepsCrashing = monoMs < p.crashingUntilMs.Load()
 	if p.heardMs != 0 {
 		f.PeersSilentMs = monoMs - p.heardMs
@@ -176,7 +176,7 @@ func (p *Peers) addFacts(f *fitness.Facts) {
 }
 
 // recordOutsiders records what the roster says about members that this node does not hear.
-func (p *Peers) recordOutsiders(nowMs int64, outsiders []fitness.Other) {
+func (p *Peers) recordOutsiders(nowMs int64, outsiders []fitness.OtherNode) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, outsider := range outsiders {

@@ -28,7 +28,7 @@ type rosterEntry struct {
 	Beat            uint64            `json:"beat,string"`
 	Condition       fitness.Condition `json:"condition"`
 	SettingsVersion uint64            `json:"settings"`
-	Group           []string          `json:"group"` // the addresses of the writer and its peers, sorted
+	Side            []string          `json:"group"` // the addresses of the writer and its peers, sorted
 }
 
 // watchedEntry is another node's entry, and what this node has seen of it.
@@ -144,15 +144,15 @@ func (s *storeContact) addFacts(f *fitness.Facts) {
 		f.StoreSkewMs = s.offsetMs + monoMs - wallMs
 	}
 	f.StoreLatency = s.latencyMs.summary()
-	group := f.Group()
+	side := f.Side()
 	for address, entry := range s.entries {
 		running := entry.seenChanging && f.NowMs-entry.sinceMs <= rosterStaleMs
-		if running && !slices.Contains(group, address) {
-			f.Outsiders = append(f.Outsiders, fitness.Other{
+		if running && !slices.Contains(side, address) {
+			f.Outsiders = append(f.Outsiders, fitness.OtherNode{
 				Address:         address,
 				Condition:       entry.Condition,
 				SettingsVersion: entry.SettingsVersion,
-				Group:           entry.Group,
+				Side:            entry.Side,
 			})
 		}
 	}

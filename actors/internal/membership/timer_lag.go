@@ -52,5 +52,5 @@ func (m *recentDelays) summary() fitness.Delays {
 	defer m.mu.Unlock()
 	sorted := m.samples // copies the array
 	slices.Sort(sorted[:])
-	return fitness.Delays{BestMs: sorted[0], TypicalMs: sorted[samplesKept/2], WorstMs: sorted[samplesKept-1]}
+	return fitness.Delays{MinMs: sorted[0], MedianMs: sorted[samplesKept/2], MaxMs: sorted[samplesKept-1]}
 }

@@ -8,7 +8,7 @@ func TestRecentMedian(t *testing.T) {
 	want := []int64{0, 0, 700, 700, 700, 3}
 	for i, sample := range []int64{900, 800, 700, 1, 2, 3} {
 		m.add(sample)
-		if got := m.summary().TypicalMs; got != want[i] {
+		if got := m.summary().MedianMs; got != want[i] {
 			t.Errorf("after sample %d: got %d, want %d", i, got, want[i])
 		}
 	}

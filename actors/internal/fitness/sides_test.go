@@ -18,7 +18,7 @@ type playedNode struct {
 	running   bool
 	startedMs int64
 	decider   Decider
-	said      []Other // its last few statuses, newest last
+	said      []OtherNode // its last few statuses, newest last
 }
 
 func (n *playedNode) condition() Condition { return n.said[len(n.said)-1].Condition }
@@ -41,7 +41,7 @@ func (n *playedNode) decide(r *rand.Rand, nowMs int64, all []*playedNode) {
 	}
 	ageMs := nowMs - n.startedMs
 	f := Facts{NowMs: nowMs, Address: n.address, InCluster: true, StoreLatency: noisy()}
-	f.Observed = Joining.If(ageMs < 2000) | BehindBalancer.If(n.balanced && ageMs > 5000) | OtherKey.If(n.otherKey) |
+	f.Observed = Joining.If(ageMs < 2000) | BehindBalancer.If(n.balanced && ageMs > 5000) | KeyMismatch.If(n.otherKey) |
 		HasPlayers.If(len(n.said) > 0 && n.serves() && (n.balanced || r.IntN(4) == 0)) // an operator tries a spare node
 	for _, other := range all {
 		if other == n || !other.running || len(other.said) == 0 {
@@ -53,8 +53,8 @@ func (n *playedNode) decide(r *rand.Rand, nowMs int64, all []*playedNode) {
 			f.Outsiders = append(f.Outsiders, news)
 		}
 	}
-	f.Expected = len(f.Peers)
-	status := Other{Address: n.address, Condition: n.decider.Decide(&f), Group: f.Group()}
+	f.ExpectedMembers = len(f.Peers)
+	status := OtherNode{Address: n.address, Condition: n.decider.Decide(&f), Side: f.Side()}
 	n.said = append(n.said[max(0, len(n.said)-1):], status)
 }
 
@@ -111,9 +111,9 @@ func TestSomeNodeBehindTheBalancerServes(t *testing.T) {
 func TestStrayNodeKeepsYielding(t *testing.T) {
 	for name, c := range map[string]struct{ before, after Facts }{
 		"a wrong --join": {
-			Facts{Outsiders: []Other{{Group: []string{"b", "c"}}}}, Facts{Outsiders: []Other{{Group: []string{"b"}}}},
+			Facts{Outsiders: []OtherNode{{Side: []string{"b", "c"}}}}, Facts{Outsiders: []OtherNode{{Side: []string{"b"}}}},
 		},
-		"a wrong keyspace": {Facts{ForeignNodes: 2}, Facts{ForeignNodes: 1}},
+		"a wrong keyspace": {Facts{ForeignClusterSize: 2}, Facts{ForeignClusterSize: 1}},
 	} {
 		var d Decider
 		var nowMs int64
