@@ -2,8 +2,6 @@ package fitness
 
 import (
 	"slices"
-
-	"github.com/placed-board/placed/board"
 )
 
 const (
@@ -87,35 +85,6 @@ func (p *pace) judge(f *Facts, noStore bool, sinceDecisionMs int64) Condition {
 	return symptoms | faults.If(halfAreHealthy || unplugged)
 }
 
-// trackInterruptions records whether all peers are silent, and reports whether the node is Interrupted. A node is
-// Interrupted for FlappingMs after two interruptions have begun within FlappingMs.
-//
-// Interruptions do not count in a cluster of two, where the node cannot tell which side is at fault. Nor do they count
-// if the node itself is late, because the peers' statuses may then wait in its sockets.
-func (p *pace) trackInterruptions(f *Facts, isLate bool) (interrupted bool) {
-	silence := f.ExpectedMembers > 1 && f.PeersSilentMs > interruptionMs
-	begins := silence && !p.inInterruption && !isLate
-	p.inInterruption = silence
-	p.justInterrupted.update(f.NowMs, silence, newsMs)
-	isSecond := begins && p.interruptedOnce.isActive(f.NowMs)
-	p.interruptedOnce.update(f.NowMs, begins, FlappingMs)
-	return p.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
-}
-
-// trackPanics reports whether the node's actors keep panicking, or did so within panicHoldMs.
-func (p *pace) trackPanics(f *Facts) bool {
-	if !p.panicked.isActive(f.NowMs) {
-		p.panicRounds = 0
-	}
-	hasNew := f.Panics > p.panics
-	if hasNew {
-		p.panicRounds++
-	}
-	p.panics = f.Panics
-	p.panicked.update(f.NowMs, hasNew, FlappingMs)
-	return p.panicking.update(f.NowMs, hasNew && p.panicRounds >= panicRoundsMax, panicHoldMs)
-}
-
 // healthyWithout counts the other nodes that take players, have no serious symptom, and lack the given findings too.
 func (f *Facts) healthyWithout(findings Condition) (healthy int) {
 	for _, other := range slices.Concat(f.Peers, f.Outsiders) {
@@ -136,25 +105,4 @@ func (f *Facts) isHalf(nodes int) bool {
 		}
 	}
 	return 2*nodes >= all
-}
-
-// Overloaded returns what most nodes of the side wait for, if anything. own is this node's condition.
-func (f *Facts) Overloaded(own Condition) []board.Resource {
-	side := append([]OtherNode{{Condition: own}}, f.Peers...)
-	lagging, withLateTimers := 0, 0
-	for _, member := range side {
-		if member.Condition.HasAny(Lagging) {
-			lagging++
-		}
-		if member.Condition.HasAny(TimersLate) {
-			withLateTimers++
-		}
-	}
-	switch {
-	case 2*lagging <= len(side):
-		return nil
-	case 2*withLateTimers > len(side): // without processor time, the store seems slow too
-		return []board.Resource{board.ResourceProcessors}
-	}
-	return []board.Resource{board.ResourceStore}
 }
