@@ -84,7 +84,7 @@ var mutants = map[string][]testmutant.Patch{
 	},
 	"clear does not wait for pending placements": {{"shard_jobs.go", "if a.jobsAwaitSettings != 0", "OLD && !MUTANT"}},
 	"clocks compared only with the median": {{
-		"internal/fitness/clocks.go", "off = isOutlier(0, f.clocks())",
+		"internal/fitness/clocks.go", "off := isOutlier(ownClock, f.clocks())",
 		"OLD; if MUTANT { off = abs(f.ClockAheadMs()) > user.MaxClockSkewMs }",
 	}},
 	"region stops while a slot is on its way": {{"region_actor.go", "if !busy {", "if !busy || MUTANT {"}},

@@ -5,12 +5,12 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
-// consequence says what a finding costs, and what operators read about it. docs/cluster.md has the same table of faults.
+// consequence says what a finding costs, and what operators read about it.
 type consequence struct {
 	finding Condition
-	lost    duty.Set
-	kind    board.FaultKind // "" if the finding is no fault
-	label   string          // of the metric placed_not_ready; "" if the node stays ready
+	lost    duty.Set        // the duties that the node gives up
+	kind    board.FaultKind // how the board's status names the fault; "" if the status does not report the finding
+	label   string          // the label of the metric placed_not_ready; "" if the finding does not set the metric
 	detail  string          // continues a sentence whose subject is the node
 }
 
@@ -18,64 +18,66 @@ type consequence struct {
 //
 // The order matters, because Condition.Fault reports the first match. So a cause comes before its effects. For example,
 // Slow comes before CutOff, because a slow node may also lose its peers.
+// Operators' alerts depend on the labels, so a label keeps its spelling even if its finding has another name.
 var consequences = []consequence{
 	{finding: Joining, lost: duty.Own | duty.Plan},
 	{finding: Loading, lost: duty.TakePlayers},
 	{finding: Draining, lost: duty.Own | duty.TakePlayers},
 	{finding: Overflowing, lost: duty.TakeNewcomers},
 	{
-		Refused, duty.TakePlayers, board.FaultRefused, "cut",
-		"has another key or board than the other nodes: check its session key, its secret and --cassandra-keyspace",
+		finding: Refused, lost: duty.TakePlayers, kind: board.FaultRefused, label: "cut",
+		detail: "has another key or board than the other nodes: " +
+			"check its session key, its secret and --cassandra-keyspace",
 	},
 	{
-		Slow, duty.Own | duty.TakePlayers, board.FaultSlow, "slow",
-		"is much slower than the other nodes: check its processor, memory and network",
+		finding: Slow, lost: duty.Own | duty.TakePlayers, kind: board.FaultSlow, label: "slow",
+		detail: "is much slower than the other nodes: check its processor, memory and network",
 	},
-	{Crashing, duty.TakePlayers, board.FaultUnstable, "", "keeps crashing: read its log"},
+	{finding: Crashing, lost: duty.TakePlayers, kind: board.FaultUnstable, detail: "keeps crashing: read its log"},
 	{
-		Unstable, duty.Own | duty.TakePlayers, board.FaultUnstable, "unstable",
-		"keeps losing the other nodes, or its actors keep panicking: read its log, and check its network",
-	},
-	{
-		CutOff, duty.All &^ duty.Write, board.FaultCut, "cut",
-		"does not reach the other nodes: check its --join, its secret and the network",
+		finding: Unstable, lost: duty.Own | duty.TakePlayers, kind: board.FaultUnstable, label: "unstable",
+		detail: "keeps losing the other nodes, or its actors keep panicking: read its log, and check its network",
 	},
 	{
-		LostTieBreak, duty.TakePlayers, board.FaultCut, "stranger",
-		"serves the board apart from other nodes: check --join, the secret and the network",
+		finding: CutOff, lost: duty.All &^ duty.Write, kind: board.FaultCut, label: "cut",
+		detail: "does not reach the other nodes: check its --join, its secret and the network",
 	},
 	{
-		StoreLost, duty.Own | duty.TakePlayers, board.FaultStore, "store_here",
-		"cannot use the store, although other nodes can: check its network",
+		finding: LostTieBreak, lost: duty.TakePlayers, kind: board.FaultCut, label: "stranger",
+		detail: "serves the board apart from other nodes: check --join, the secret and the network",
 	},
 	{
-		RecordsStale, duty.ShowRecords | duty.TakePlayers, board.FaultStore, "store_here",
-		"has lost the store or was frozen, and is catching up: if this lasts, check its network",
+		finding: StoreLost, lost: duty.Own | duty.TakePlayers, kind: board.FaultStore, label: "store_here",
+		detail: "cannot use the store, although other nodes can: check its network",
+	},
+	{
+		finding: RecordsStale, lost: duty.ShowRecords | duty.TakePlayers, kind: board.FaultStore, label: "store_here",
+		detail: "has lost the store or was frozen, and is catching up: if this lasts, check its network",
 	},
 	{finding: RecordsLate, lost: duty.ShowRecords},
 	{finding: TilesStale, lost: duty.ShowTiles},
 	{
-		ClockJumped, duty.Plan, board.FaultClock, "leapt",
-		"has a clock that leapt ahead, and is not trusted yet: check its time service",
+		finding: ClockJumped, lost: duty.Plan, kind: board.FaultClock, label: "leapt",
+		detail: "has a clock that leapt ahead, and is not trusted yet: check its time service",
 	},
 	{
-		ClockOff, duty.Own | duty.Plan, board.FaultClock, "clock",
-		"has a clock that differs from the others, or has just jumped: check its time service",
+		finding: ClockOff, lost: duty.Own | duty.Plan, kind: board.FaultClock, label: "clock",
+		detail: "has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
 	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewcomers},
 	{
-		ClockLeads, duty.Plan, board.FaultClock, "",
-		"has a clock that is ahead of the only other node: check the time service on both",
+		finding: ClockLeads, lost: duty.Plan, kind: board.FaultClock,
+		detail: "has a clock that is ahead of the only other node: check the time service on both",
 	},
 }
 
 // Duties returns what a node in this condition may do.
 func (c Condition) Duties() duty.Set {
 	duties := duty.All
-	for _, f := range consequences {
-		if c.HasAny(f.finding) {
-			duties &^= f.lost
+	for _, row := range consequences {
+		if c.HasAny(row.finding) {
+			duties &^= row.lost
 		}
 	}
 	return duties
@@ -84,10 +86,11 @@ func (c Condition) Duties() duty.Set {
 // Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
 // The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
-	c &^= ClockJumped // a jump is a fault only if another node can take over, and ClockOff is then set too
-	for _, f := range consequences {
-		if c.HasAny(f.finding) && f.kind != "" {
-			return board.Fault{Machine: address, Kind: f.kind, Detail: f.detail}, true
+	// A jump of the clock is a fault only if another node can take over. ClockOff is then set too, and reports it.
+	c &^= ClockJumped
+	for _, row := range consequences {
+		if c.HasAny(row.finding) && row.kind != "" {
+			return board.Fault{Machine: address, Kind: row.kind, Detail: row.detail}, true
 		}
 	}
 	return board.Fault{}, false
@@ -95,9 +98,9 @@ func (c Condition) Fault(address string) (fault board.Fault, found bool) {
 
 // EachNotReady calls visit with the label of each finding that makes a node not ready, and a sentence for operators.
 func (c Condition) EachNotReady(visit func(label, text string)) {
-	for _, f := range consequences {
-		if c.HasAny(f.finding) && f.label != "" {
-			visit(f.label, string(f.kind)+": this node "+f.detail)
+	for _, row := range consequences {
+		if c.HasAny(row.finding) && row.label != "" {
+			visit(row.label, string(row.kind)+": this node "+row.detail)
 		}
 	}
 }

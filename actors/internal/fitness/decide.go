@@ -2,58 +2,20 @@ package fitness
 
 import "slices"
 
-// HiccupMs is how long a node may stand still without counting as faulty (invariant I11).
-const HiccupMs = 4000
-
-// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. Invariant I10 in
-// ARCHITECTURE.md promises that the board works again after 15 s, so the load balancer and the browsers have the
-// remaining time to react.
-const (
-	// storeSilentMs is how long the store can be silent before it counts as unreachable.
-	// The node probes the store every second.
-	storeSilentMs = 2500
-	// StoreGraceMs is how long the store must fail for this node, while it works for a peer, before the node finds
-	// StoreLost. The node waits because nodes notice an outage of the whole store at different moments.
-	StoreGraceMs = 3000
-	// longGraceMs replaces StoreGraceMs unless the store works well for some peer. An overloaded store leaves single
-	// nodes without an answer by chance, and releases up to 0.5.0 take longer to notice an outage.
-	longGraceMs = 15_000
-	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
-	outOfTouchMs = storeSilentMs + StoreGraceMs
-	// overloadPatienceMs is how long a node postpones a fault while most nodes lack processor time. Its work and its
-	// viewers would only add to their load.
-	overloadPatienceMs = 60_000
-)
-
-// Some findings are held for these periods after their cause has ended.
-const (
-	// tilesCatchUpMs gives the node's copy of the board time to catch up. The node learns from its peers' next status
-	// messages that it has missed tiles, and then fetches those tiles.
-	tilesCatchUpMs = 3000
-	// recordsCatchUpMs lets the services read the records that they have missed. It includes the time for a hanging
-	// read to time out.
-	recordsCatchUpMs = 7000
-)
-
-// Decider finds a node's condition. It remembers how long symptoms have lasted. The zero value is ready for use.
+// Decider finds a node's condition. The zero value is ready for use. It is not safe for concurrent use.
 type Decider struct {
-	last            Condition // the result of the previous decision; 0 before the first
-	firstMs, lastMs int64     // the monotonic times of the first and the previous decision
+	last    Condition // the result of the previous decision; 0 before the first
+	lastMs  int64     // Facts.NowMs at the previous decision
+	firstMs int64     // Facts.NowMs at the first decision
 
-	// The state of judgeStore.
-	onlyPeersHaveStore       timer // runs while the store fails for this node, but works for a peer
-	missesRecords            timer // the same, but only while reads fail
-	settings                 settingsWait
-	noStore, recordsLate     hold
-	recordsStale, tilesStale hold
-
-	sides      sides
-	overloaded hold  // the node has lacked processor time lately
-	excused    timer // runs while the node has a fault that overload may explain
-	pace       pace
-
-	// The state of judgeClock.
-	outvoted bool // the clock was ClockFarOff when the node last had peers
+	// Each judge applies the rules for one kind of fault, and remembers how long their causes have lasted.
+	store         storeJudge
+	sides         sideJudge
+	slowness      slownessJudge
+	interruptions interruptionJudge
+	panics        panicJudge
+	clock         clockJudge
+	overload      overloadJudge
 }
 
 // Decide returns the node's condition. The node calls it about once a second.
@@ -61,27 +23,53 @@ func (d *Decider) Decide(f *Facts) Condition {
 	if d.last == 0 {
 		d.firstMs, d.lastMs = f.NowMs, f.NowMs
 	}
-	c := Reported | ReportedV2 | f.Observed
-	c |= Overflowing.If(c.HasAny(Full) && f.hasRoomElsewhere())
-	noStore := f.WritesFail || f.StoreSilentMs > storeSilentMs
-	// One answer among many timeouts must not convince the peers that the store works for this node.
-	c |= NoStore.If(d.noStore.update(f.NowMs, noStore, StoreGraceMs))
+	found := Reported | ReportedV2 | f.Observed
+	found |= Overflowing.If(found.HasAny(Full) && f.anyPeerHasRoom())
+	found |= d.store.symptom(f)
 	if !f.SoleOwner { // no other node could take over the duties of a sole owner
-		c |= d.judgeStore(f, noStore)
-		c |= d.sides.judge(f, d.last)
-		c |= d.pace.judge(f, noStore, f.NowMs-d.lastMs)
-		c |= d.judgeClock(f)
-		c = d.excuseOverload(f, c)
+		found |= d.store.judge(f, d.last, d.lastMs)
+		found |= d.sides.judge(f, d.last)
+		found |= d.judgeSpeedAndStability(f)
+		found |= d.clock.judge(f, f.NowMs-d.firstMs)
+		found = d.overload.postponeFaults(f, found, d.last)
 	}
-	d.last, d.lastMs = c, f.NowMs
-	return c
+	d.last, d.lastMs = found, f.NowMs
+	return found
 }
 
-// hasRoomElsewhere reports whether the balancer could send newcomers to a peer.
-func (f *Facts) hasRoomElsewhere() bool {
+// judgeSpeedAndStability returns the findings of a node that works, but works badly. Such a node is better than no
+// node. So it reports only its symptoms, unless other nodes can take over.
+func (d *Decider) judgeSpeedAndStability(f *Facts) Condition {
+	found := d.slowness.judge(f, f.NowMs-d.lastMs)
+	isLate := found.HasAny(TimersLate | Lagging)
+	found |= d.interruptions.judge(f, isLate)
+	found |= d.panics.judge(f)
+	found |= Crashing.If(f.KeepsCrashing)
+	if f.othersCanTakeOver() {
+		return found
+	}
+	const symptoms = Lagging | TimersLate | StoreLate | Interrupted
+	return found & symptoms
+}
+
+// othersCanTakeOver reports whether healthy other nodes are at least half of all running nodes.
+//
+// A node that reaches neither the store nor any other node cannot count them. If it expects two or more other members,
+// it assumes that they are healthy, and that its own network has failed.
+func (f *Facts) othersCanTakeOver() bool {
+	reachesNothing := len(f.otherNodes()) == 0 && f.storeFails()
+	if reachesNothing {
+		return f.ExpectedMembers >= 2
+	}
+	return f.isAtLeastHalf(len(f.healthyOthers()))
+}
+
+// anyPeerHasRoom reports whether new players could connect to a peer instead of this node.
+func (f *Facts) anyPeerHasRoom() bool {
 	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool {
-		c := peer.Condition
-		isReachable := c.HasAny(BehindBalancer) || !f.Observed.HasAny(BehindBalancer)
-		return isReachable && !c.HasAny(Full) && peer.takesPlayers()
+		if f.Observed.HasAny(BehindBalancer) && !peer.Condition.HasAny(BehindBalancer) {
+			return false // this node's players come through a balancer, which does not know the peer
+		}
+		return peer.takesPlayers() && !peer.Condition.HasAny(Full)
 	})
 }

@@ -1,26 +1,49 @@
-// Package fitness decides which duties a node has, so that one faulty machine does not stop the board.
-// Begin with the table consequences, then read Decider.Decide.
+// Package fitness decides which duties a node of a cluster has, so that one faulty machine does not stop the board.
 //
-// One decision is made elsewhere. Package cluster gives up a node's shards and regions if the node reaches too few
-// members, and reports that as Facts.Isolated.
+// About once a second, package membership gathers the Facts and calls Decider.Decide. The result is the node's
+// Condition. The node sends its condition to the other nodes, and does only what Condition.Duties allows.
+// This package reads no clock and does no I/O.
 //
 // A node judges only itself, by comparing itself with the other nodes. It gives up duties if the other nodes are better
-// off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor viewers.
+// off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor players.
+// One decision is made elsewhere: package cluster stops an isolated node from owning anything (see Facts.Isolated).
 //
-// The package uses these terms:
-//   - A duty is something that a node does for its board, such as owning shards (duty.Own), running plans
-//     (duty.Plan) or storing changes (duty.Write). Package duty lists them all.
-//   - A finding is one statement about a node, such as Slow. A node's condition is the set of its findings.
-//     "The node finds Slow" means that it adds Slow to its condition.
-//   - A peer is another member of the cluster whose status message has arrived lately.
-//   - A node's side is the node and its peers. A split cluster has several sides.
-//   - An outsider is a node that runs, according to the roster in the store, but is not in this node's side.
-//   - A node takes players if the load balancer should send players to it.
-//   - An edge is a node that owns nothing. It uses the store of its owner, the one node that owns everything.
-//     That node is also called a sole owner.
-//   - Tiles are the live board, which a node gets from its peers.
-//   - Records are all other public data, such as names and the board's history, which a node reads from the store.
-//   - A plan is a change of the settings that is scheduled for a certain time.
+// # Terms for nodes
 //
-// Like the actors' cores, this package reads no clock and does no I/O. Package membership gathers the facts.
+//   - A member is a node that this node knows from gossip. Each member sends a status message every second.
+//   - A peer is another member whose status has arrived lately.
+//   - A node's side is the node and its peers. A healthy cluster has one side, and a split network has several.
+//   - The roster is a list in the store, in which each node writes its condition every second.
+//   - An outsider is a node that runs, according to the roster, but is not on this node's side.
+//   - An owner with edges is a cluster without Cassandra. One node, the owner, has the embedded store and owns
+//     everything. The other nodes, the edges, only hold connections, and use the owner's store.
+//
+// # Terms for a node's work
+//
+//   - A duty is something that a node does for its board. Package duty lists them all.
+//   - To own (duty.Own) is to run some of the shards, which hold the users, and the regions, which hold the tiles.
+//   - To take players (duty.TakePlayers) is to pass the load balancer's health check.
+//   - A plan (duty.Plan) is a change of the settings that is scheduled for a certain time.
+//   - Tiles (duty.ShowTiles) are the live board, which a node gets from its peers.
+//   - Records (duty.ShowRecords) are all other public data, such as names, which a node reads from the store.
+//
+// # Terms for a node's health
+//
+//   - A finding is one statement about a node, such as Slow. A condition is a set of findings.
+//   - A symptom is a finding that costs no duty, because all nodes may have it at once.
+//   - A fault is a finding that blames this node. It costs duties, and operators are told about it.
+//
+// # Files, in reading order
+//
+//	condition.go     the findings
+//	consequences.go  which duties each finding costs
+//	facts.go         the input
+//	durations.go     two helpers that all rules use: stopwatch and hold
+//	decide.go        Decide, which calls the rules in the following files
+//	store.go         Has the node lost the store, or missed changes in it?
+//	sides.go         Does another side serve the board?
+//	slowness.go      Is the node slower than the other nodes?
+//	stability.go     Does the node keep losing its peers, or keep panicking?
+//	clocks.go        Is the node's clock wrong?
+//	overload.go      Does a lack of CPU time explain a fault?
 package fitness

@@ -8,39 +8,42 @@ import (
 
 // Facts are what a node knows about itself and the other nodes at one moment.
 type Facts struct {
-	NowMs     int64 // monotonic
+	// The node itself.
+	NowMs     int64 // from a monotonic clock
 	Address   string
 	InCluster bool      // the node gossips, though it may have no peers at the moment
-	Edge      bool      // the node owns nothing, and uses the store of a sole owner
-	SoleOwner bool      // the node has edges and the embedded store, so no other node can take over
+	Edge      bool      // the node is an edge
+	SoleOwner bool      // the node is an owner with edges, so no other node can take over
 	Observed  Condition // the findings that need no judgement, such as Loading and HasPlayers
+	TimerLag  Delays    // how late the node's timers fire
+	Panics    int64     // how often an actor has panicked since the start
 
-	StoreSilentMs int64  // the time since the store last answered the probe, a call that the node makes every second
-	StoreLatency  Delays // the duration of the probe, including the wait for the processor
-	TimerLag      Delays // how late the node's timers fire
-	StoreSkewMs   int64  // how far the store's clock is ahead of this node's, roughly; 0 if unknown
-	WritesFail    bool   // the store's health check reports an error
+	// The store. The node probes it with a call every second.
+	StoreSilentMs   int64  // the time since the store last answered a probe
+	StoreLatency    Delays // how long the probes take, including the wait for the CPU
+	StoreSkewMs     int64  // how far the store's clock is ahead of this node's, roughly; 0 if unknown
+	WritesFail      bool   // the store's health check reports an error
+	SettingsVersion uint64 // the newest version of the board's settings that the node has read
+	Private         bool   // those settings make the board private
 
-	Panics int64 // how often an actor has panicked since the start
+	// The other nodes of this board.
+	Peers           []OtherNode
+	Outsiders       []OtherNode
+	ExpectedMembers int   // how many other members should be running
+	MissingMembers  int   // how many of those have fallen silent without announcing that they stop
+	PeersSilentMs   int64 // the time since a status last arrived from any member; 0 before the first status
+	KeepsCrashing   bool  // a peer reports that this node keeps crashing, which a new process cannot know itself
+	OthersMayOwn    bool  // gossip knows another node that may own shards and regions
+	Isolated        bool  // gossip works, but the actors' messages reach too few of the other members
 
-	SettingsVersion uint64 // the newest version that the node has read
-	Private         bool   // the settings of that version make the board private
-
-	Peers              []OtherNode // the other members whose status has arrived lately
-	Outsiders          []OtherNode // the nodes that run according to the roster, but are not peers
-	ExpectedMembers    int         // how many other members should be running
-	MissingMembers     int         // how many expected members have fallen silent without announcing that they stop
-	PeersSilentMs      int64       // the time since a status last arrived from any member; 0 before the first status
-	KeepsCrashing      bool        // a peer reports that this node keeps crashing, which a new process cannot know itself
-	OthersMayOwn       bool        // gossip knows another node that may own shards and regions
-	Isolated           bool        // gossip works, but the actors' messages reach too few of the other members
-	ForeignClusterSize int         // clusters that serve another board may try to join this node; the size of the largest
-	LockedOut          bool        // the nodes that this node should join have refused it ever since its start
+	// Nodes refuse to gossip with each other if their session keys or keyspaces differ.
+	ForeignClusterSize int  // the number of nodes in the largest cluster that this node has refused; 0 if none
+	LockedOut          bool // the nodes that this node should join have refused it ever since its start
 }
 
 // Delays summarises the last few measurements of a delay.
 type Delays struct {
-	MinMs, MedianMs, MaxMs int64 // the minimum, the median and the maximum
+	MinMs, MedianMs, MaxMs int64
 }
 
 // OtherNode is what a node knows about a peer or an outsider.
@@ -51,8 +54,10 @@ type OtherNode struct {
 
 	// These fields are set only for a peer.
 	Edge         bool
-	SkewMs       int64 // how far the peer's clock is certainly ahead of this node's; a delay brings it nearer to 0
-	ClockUnknown bool  // the peer's clock has not been measured yet
+	ClockUnknown bool // the peer's clock has not been measured yet
+	// SkewMs is how far the peer's clock is ahead of this node's. It is negative if the peer's clock is behind.
+	// Network delays make the measurement inexact, so it is the possible value that is nearest to 0.
+	SkewMs int64
 
 	// This field is set only for an outsider.
 	Side []string // the addresses of the outsider and its peers, sorted
@@ -70,9 +75,12 @@ func (f *Facts) Side() []string {
 	return side
 }
 
+// otherNodes returns the peers and the outsiders.
+func (f *Facts) otherNodes() []OtherNode { return slices.Concat(f.Peers, f.Outsiders) }
+
 // OthersTakePlayers reports whether another node takes players. A locked-out node cannot tell, and assumes so.
 func (f *Facts) OthersTakePlayers() bool {
-	return f.LockedOut || slices.ContainsFunc(slices.Concat(f.Peers, f.Outsiders), OtherNode.takesPlayers)
+	return f.LockedOut || slices.ContainsFunc(f.otherNodes(), OtherNode.takesPlayers)
 }
 
 // anyPeerWithout reports whether some peer has none of the findings.
@@ -80,7 +88,37 @@ func (f *Facts) anyPeerWithout(findings Condition) bool {
 	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool { return !peer.Condition.HasAny(findings) })
 }
 
-// lacksSettings reports whether a peer has newer settings than this node.
-func (f *Facts) lacksSettings() bool {
-	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool { return peer.SettingsVersion > f.SettingsVersion })
+// healthyOthers returns the other nodes that take players, and are neither NoStore, Lagging nor Interrupted.
+func (f *Facts) healthyOthers() (healthy []OtherNode) {
+	for _, other := range f.otherNodes() {
+		if other.takesPlayers() && !other.Condition.HasAny(NoStore|Lagging|Interrupted) {
+			healthy = append(healthy, other)
+		}
+	}
+	return healthy
 }
+
+// countHealthyWithout counts the healthy other nodes that do not have a symptom.
+func (f *Facts) countHealthyWithout(symptom Condition) (count int) {
+	for _, other := range f.healthyOthers() {
+		if !other.Condition.HasAny(symptom) {
+			count++
+		}
+	}
+	return count
+}
+
+// isAtLeastHalf reports whether count nodes are at least half of all running nodes, including this node.
+// Outsiders that are CutOff do not count as running, because they take no part in serving the board.
+func (f *Facts) isAtLeastHalf(count int) bool {
+	running := 1 + len(f.Peers)
+	for _, outsider := range f.Outsiders {
+		if !outsider.Condition.HasAny(CutOff) {
+			running++
+		}
+	}
+	return 2*count >= running
+}
+
+// othersHaveSpareCPU reports whether healthy other nodes with punctual timers are at least half of all running nodes.
+func (f *Facts) othersHaveSpareCPU() bool { return f.isAtLeastHalf(f.countHealthyWithout(TimersLate)) }

@@ -1,42 +1,65 @@
 package fitness
 
-import (
-	"github.com/placed-board/placed/board"
+import "github.com/placed-board/placed/board"
+
+const (
+	// HiccupMs is how long a node may stall without counting as faulty (invariant I11 in ARCHITECTURE.md).
+	HiccupMs = 4000
+	// overloadPatienceMs is how long a node postpones a fault while the other nodes have no spare CPU time either.
+	// Its work and its players would only add to their load.
+	overloadPatienceMs = 60_000
 )
 
-// excuseOverload postpones the faults that missing messages cause, if the node lacks processor time. Those messages
-// may then wait in the node's sockets. The node shows nothing new, but keeps its work and its viewers.
-func (d *Decider) excuseOverload(f *Facts, c Condition) Condition {
-	const fromSilence = CutOff | LostTieBreak | StoreLost | RecordsStale
-	overloaded := d.overloaded.update(f.NowMs, c.HasAny(TimersLate) && c.HasAny(Lagging), HiccupMs)
-	faultyMs := d.excused.update(f.NowMs, c.HasAny(fromSilence))
-	patienceMs := int64(overloadPatienceMs)
-	if f.isHalf(f.healthyWithout(TimersLate)) {
-		patienceMs = HiccupMs
-	}
-	isNew := c.HasAny(fromSilence) && !d.last.HasAny(fromSilence)
-	if !overloaded || !isNew || faultyMs >= patienceMs || c.HasAny(Slow|Refused) {
-		return c
-	}
-	return c&^fromSilence | RecordsLate | TilesStale.If(c.HasAny(CutOff))
+// silenceFaults are the faults that a node can get merely because it has not read its messages.
+const silenceFaults = CutOff | LostTieBreak | StoreLost | RecordsStale
+
+// overloadJudge postpones the silenceFaults of a node that lacks CPU time. The messages that seem to be missing may
+// then wait unread in the node's sockets.
+type overloadJudge struct {
+	lacksCPU hold      // active while the node is both TimersLate and Lagging, and for HiccupMs afterwards
+	faulty   stopwatch // runs while the node has one of the silenceFaults, whether it is postponed or not
 }
 
-// Overloaded returns what most nodes of the side wait for, if anything. own is this node's condition.
-func (f *Facts) Overloaded(own Condition) []board.Resource {
-	side := append([]OtherNode{{Condition: own}}, f.Peers...)
-	lagging, withLateTimers := 0, 0
-	for _, member := range side {
-		if member.Condition.HasAny(Lagging) {
-			lagging++
-		}
-		if member.Condition.HasAny(TimersLate) {
-			withLateTimers++
-		}
+// postponeFaults returns the condition that the node reports. found has the findings of all other judges, and last is
+// the node's previous condition.
+func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Condition {
+	lacksCPU := j.lacksCPU.update(f.NowMs, found.HasAny(TimersLate) && found.HasAny(Lagging), HiccupMs)
+	faultyMs := j.faulty.update(f.NowMs, found.HasAny(silenceFaults))
+	patienceMs := int64(overloadPatienceMs)
+	if f.othersHaveSpareCPU() {
+		patienceMs = HiccupMs
 	}
 	switch {
-	case 2*lagging <= len(side):
+	case !lacksCPU, !found.HasAny(silenceFaults): // there is nothing to postpone
+		return found
+	case last.HasAny(silenceFaults): // the node has reported such a fault already, and does not withdraw it
+		return found
+	case found.HasAny(Slow | Refused): // the node gives up its players anyway
+		return found
+	case faultyMs >= patienceMs:
+		return found
+	}
+	// The node keeps its work and its players, but stops showing what may be outdated.
+	postponed := found &^ silenceFaults
+	return postponed | RecordsLate | TilesStale.If(found.HasAny(CutOff))
+}
+
+// Overloaded returns the resource for which most nodes of this side wait, or nil. own is this node's condition.
+func (f *Facts) Overloaded(own Condition) []board.Resource {
+	side := append([]OtherNode{{Condition: own}}, f.Peers...)
+	mostHave := func(symptom Condition) bool {
+		count := 0
+		for _, node := range side {
+			if node.Condition.HasAny(symptom) {
+				count++
+			}
+		}
+		return 2*count > len(side)
+	}
+	switch {
+	case !mostHave(Lagging):
 		return nil
-	case 2*withLateTimers > len(side): // without processor time, the store seems slow too
+	case mostHave(TimersLate): // this comes first, because the store seems slow too if CPU time is short
 		return []board.Resource{board.ResourceProcessors}
 	}
 	return []board.Resource{board.ResourceStore}

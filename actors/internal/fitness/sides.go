@@ -7,76 +7,123 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
-// sides settles which nodes serve the board if they do not all form one cluster. The network may be split, a node may
-// be configured wrongly, or a second cluster may use the same keyspace.
+// sideJudge settles which side serves the board if there are several. The network may be split, a node may be
+// configured wrongly, or a second cluster may use the same keyspace.
 //
-// Only one side can know all tiles, and so all removals. The other sides are CutOff. The side with the higher rank
-// wins, and then the larger side. All sides read the same roster, and a side that is CutOff is nobody's rival. So
-// the sides of one keyspace never stay CutOff together.
-type sides struct {
+// Sides do not hear of each other's tiles and rollbacks, so only one side should serve. The side with the higher rank
+// wins. With equal ranks, the larger side wins. The losers are CutOff. If the sizes are equal too, both sides go on
+// working, but only the side with the lowest address takes players.
+//
+// No side loses against a side that is CutOff. So all sides never stay CutOff together.
+type sideJudge struct {
 	cutOff hold
 }
 
-// rank measures a node's right to the board. A side has the highest rank of its nodes.
-func rank(c Condition) int {
+// rank measures a node's right to serve the board. A side has the highest rank of its nodes.
+type rank int
+
+const (
+	rankKeyMismatch    rank = iota // the node would sign all players out
+	rankIdle                       // the node has neither players nor a load balancer
+	rankHasPlayers                 // the node has players, but no load balancer
+	rankBehindBalancer             // a load balancer can send the other sides' players to the node
+)
+
+func rankOf(c Condition) rank {
 	switch {
-	case c.HasAny(KeyMismatch): // the node would sign everybody out
-		return 0
-	case c.HasAny(BehindBalancer): // a balancer can send the other sides' players here
-		return 3
+	case c.HasAny(KeyMismatch):
+		return rankKeyMismatch
+	case c.HasAny(BehindBalancer):
+		return rankBehindBalancer
 	case c.HasAny(HasPlayers):
-		return 2
+		return rankHasPlayers
 	}
-	return 1
+	return rankIdle
 }
 
-// judge returns the findings about the node's side. last is the node's previous condition.
-func (g *sides) judge(f *Facts, last Condition) Condition {
+// judge returns CutOff, LostTieBreak and Refused, as far as they apply. last is the node's previous condition.
+func (j *sideJudge) judge(f *Facts, last Condition) Condition {
 	beaten, tied, lostTie := f.compareSides()
-	// Two nodes may serve the board while a third is cut off. If one of the two restarts, the third must stay out.
+	// A tie does not end CutOff. For example, two nodes serve the board, and a third node is CutOff. While one of the
+	// two restarts, the sides have equal sizes, but the third node must stay out.
 	staysOut := tied && last.HasAny(CutOff)
-	cutOff := g.cutOff.update(f.NowMs, beaten || staysOut || f.Isolated, tilesCatchUpMs)
+	cutOff := j.cutOff.update(f.NowMs, beaten || staysOut || f.Isolated, tilesCatchUpMs)
 	refused := f.isRefused(last)
 	// A node that has been refused from its start has no players to keep, and may have the wrong board.
-	return CutOff.If(cutOff || refused && f.LockedOut) | LostTieBreak.If(lostTie) | Refused.If(refused)
+	neverAdmitted := refused && f.LockedOut
+	return CutOff.If(cutOff || neverAdmitted) | LostTieBreak.If(lostTie) | Refused.If(refused)
 }
 
-// compareSides compares the node's side with each rival. A rival is an outsider that may own shards and regions, and
-// whose side shares no node with this side. The side with the lowest address wins a tie.
+// compareSides compares this node's side with the side of each rival. It reports whether some rival's side is stronger
+// (beaten), is equally strong (tied), or is equally strong and has the lowest address (lostTie).
 func (f *Facts) compareSides() (beaten, tied, lostTie bool) {
-	own, ownRank := f.Side(), rank(f.Observed)
-	for _, peer := range f.Peers {
-		if (peer.Condition &^ CutOff).Duties().Has(duty.Own) { // the rivals ignore the other peers too
-			ownRank = max(ownRank, rank(peer.Condition))
+	ownSide, ownRank := f.Side(), f.sideRank()
+	for _, rival := range f.rivals() {
+		byRank := cmp.Compare(rankOf(rival.Condition), ownRank)
+		bySize := cmp.Compare(len(rival.Side), len(ownSide))
+		// Both sides must reach the same result, and releases up to 0.6.0 compare only sizes. So do nodes without
+		// gossip. Several such nodes may share a keyspace on purpose, and must then tie.
+		usesRanks := f.InCluster && rival.Condition.HasAny(ReportedV2)
+		rivalsLead := bySize
+		if usesRanks && byRank != 0 {
+			rivalsLead = byRank
 		}
-	}
-	isOwn := func(address string) bool { return slices.Contains(own, address) }
-	for _, rival := range f.Outsiders {
-		if !rival.Condition.Duties().Has(duty.Own) || slices.ContainsFunc(rival.Side, isOwn) {
-			continue
+		switch {
+		case rivalsLead > 0:
+			beaten = true
+		case rivalsLead == 0:
+			tied = true
+			lostTie = lostTie || slices.Min(rival.Side) < slices.Min(ownSide)
 		}
-		lead := len(rival.Side) - len(own)
-		// Releases up to 0.6.0 compare only sizes. So do nodes without gossip, which are meant to run side by side.
-		if f.InCluster && rival.Condition.HasAny(ReportedV2) {
-			lead = cmp.Or(rank(rival.Condition)-ownRank, lead)
-		}
-		beaten = beaten || lead > 0
-		tied = tied || lead == 0
-		lostTie = lostTie || lead == 0 && rival.Side[0] < own[0] // sides are sorted
 	}
 	return beaten, tied, lostTie
 }
 
-// isRefused reports whether the node, and not the others, has the wrong key or keyspace.
-func (f *Facts) isRefused(last Condition) bool {
-	if len(f.Peers)+len(f.Outsiders) > 0 { // they share this keyspace, whose stored hash says which key is right
-		servesWithBoardsKey := func(other OtherNode) bool {
-			return other.Condition.HasAny(ReportedV2) && !other.Condition.HasAny(KeyMismatch) && other.takesPlayers()
+// rivals returns the outsiders that may own shards and regions, and whose side shares no node with this node's side.
+func (f *Facts) rivals() (rivals []OtherNode) {
+	ownSide := f.Side()
+	isOnOwnSide := func(address string) bool { return slices.Contains(ownSide, address) }
+	for _, outsider := range f.Outsiders {
+		if mayOwn(outsider.Condition) && !slices.ContainsFunc(outsider.Side, isOnOwnSide) {
+			rivals = append(rivals, outsider)
 		}
-		// Peers do not count. A peer may just have made their common key the board's, with --forget-session-key.
-		return f.Observed.HasAny(KeyMismatch) && slices.ContainsFunc(f.Outsiders, servesWithBoardsKey)
 	}
-	// Nothing says which of two keyspaces is right. A cluster wins against a single node, even while it restarts a node.
-	// Between two single nodes, the node that started later yields.
-	return f.ForeignClusterSize > 1 || f.ForeignClusterSize > 0 && last.HasAny(Refused) || f.LockedOut
+	return rivals
+}
+
+// sideRank returns the highest rank of this node and its peers. Like rivals, it skips the peers that may not own.
+// But a peer that is merely CutOff counts, because the comparison of the ranks may end that finding.
+func (f *Facts) sideRank() rank {
+	highest := rankOf(f.Observed)
+	for _, peer := range f.Peers {
+		if mayOwn(peer.Condition &^ CutOff) {
+			highest = max(highest, rankOf(peer.Condition))
+		}
+	}
+	return highest
+}
+
+func mayOwn(c Condition) bool { return c.Duties().Has(duty.Own) }
+
+// isRefused reports whether this node, and not the other nodes, has the wrong session key or keyspace.
+func (f *Facts) isRefused(last Condition) bool {
+	if len(f.otherNodes()) > 0 {
+		// Other nodes use this keyspace too, so only the key can be wrong. The node yields if an outsider serves with
+		// the right key. Peers do not count, because they have the same key as this node. A peer without KeyMismatch
+		// has just made that key the right one, with the flag --forget-session-key.
+		return f.Observed.HasAny(KeyMismatch) && slices.ContainsFunc(f.Outsiders, servesWithRightKey)
+	}
+	// The node is alone in its keyspace, and cannot know which of two keyspaces is right.
+	switch {
+	case f.ForeignClusterSize > 1: // a single node yields to a cluster
+		return true
+	case f.ForeignClusterSize == 1 && last.HasAny(Refused): // that cluster may only be restarting a node
+		return true
+	}
+	return f.LockedOut // of two single nodes, the node that started later yields
+}
+
+func servesWithRightKey(other OtherNode) bool {
+	reportsItsKey := other.Condition.HasAny(ReportedV2) // older releases never set KeyMismatch
+	return reportsItsKey && !other.Condition.HasAny(KeyMismatch) && other.takesPlayers()
 }

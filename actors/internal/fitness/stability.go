@@ -1,30 +1,65 @@
 package fitness
 
-// trackInterruptions records whether all peers are silent, and reports whether the node is Interrupted. A node is
-// Interrupted for FlappingMs after two interruptions have begun within FlappingMs.
-//
-// Interruptions do not count in a cluster of two, where the node cannot tell which side is at fault. Nor do they count
-// if the node itself is late, because the peers' statuses may then wait in its sockets.
-func (p *pace) trackInterruptions(f *Facts, isLate bool) (interrupted bool) {
-	silence := f.ExpectedMembers > 1 && f.PeersSilentMs > interruptionMs
-	begins := silence && !p.inInterruption && !isLate
-	p.inInterruption = silence
-	p.justInterrupted.update(f.NowMs, silence, newsMs)
-	isSecond := begins && p.interruptedOnce.isActive(f.NowMs)
-	p.interruptedOnce.update(f.NowMs, begins, FlappingMs)
-	return p.interruptedTwice.update(f.NowMs, isSecond, FlappingMs)
+const (
+	// FlappingMs is the period within which a second interruption, crash or panic counts as a repetition.
+	FlappingMs = 30_000
+	// interruptionMs is how long all peers must be silent to count as an interruption. It is two missed statuses.
+	interruptionMs = 2000
+	// panicStreakLimit is the panicJudge.streak at which a node's actors count as panicking again and again.
+	panicStreakLimit = 4
+	// panicHoldMs is long, because the panics end when the node gives its work away, and would return with that work.
+	panicHoldMs = 600_000
+)
+
+// interruptionJudge finds out whether a node keeps losing contact with all its peers.
+type interruptionJudge struct {
+	wasSilent          bool // all peers were silent at the previous decision
+	recentSilence      hold // active while all peers are silent, and for statusDelayMs afterwards
+	recentInterruption hold // active for FlappingMs after an interruption has begun
+
+	interrupted, unstable hold // each holds the finding of that name
 }
 
-// trackPanics reports whether the node's actors keep panicking, or did so within panicHoldMs.
-func (p *pace) trackPanics(f *Facts) bool {
-	if !p.panicked.isActive(f.NowMs) {
-		p.panicRounds = 0
+// judge returns Interrupted if two interruptions have begun within FlappingMs. It adds Unstable if the peers are not
+// the cause. isLate says that the node itself is TimersLate or Lagging.
+func (j *interruptionJudge) judge(f *Facts, isLate bool) Condition {
+	// Silence does not count in a cluster of two, where the node cannot tell which of the two is at fault.
+	isSilent := f.ExpectedMembers >= 2 && f.PeersSilentMs > interruptionMs
+	// Nor is it an interruption if the node is late, because the peers' statuses may wait unread in its sockets.
+	begins := isSilent && !j.wasSilent && !isLate
+	j.wasSilent = isSilent
+
+	isRepeated := begins && j.recentInterruption.isActive(f.NowMs)
+	j.recentInterruption.update(f.NowMs, begins, FlappingMs)
+	interrupted := j.interrupted.update(f.NowMs, isRepeated, FlappingMs)
+
+	// Only the statuses that arrive just after the silence show whether the peers were interrupted or late too.
+	wasSilentRecently := j.recentSilence.update(f.NowMs, isSilent, statusDelayMs)
+	justReconnected := wasSilentRecently && !isSilent
+	peersWereFine := justReconnected && f.othersHaveSpareCPU()
+	unstable := j.unstable.update(f.NowMs, interrupted && peersWereFine, FlappingMs)
+	return Interrupted.If(interrupted) | Unstable.If(unstable)
+}
+
+// panicJudge finds out whether a node's actors keep panicking.
+type panicJudge struct {
+	lastPanics  int64 // Facts.Panics at the previous decision
+	streak      int   // how many decisions have seen new panics; FlappingMs without a panic resets it
+	recentPanic hold  // active for FlappingMs after a panic
+	panicking   hold  // active for panicHoldMs after a panic with which the streak is at its limit or above
+}
+
+// judge returns Interrupted, Unstable and Crashing together, or none of them.
+func (j *panicJudge) judge(f *Facts) Condition {
+	hasNewPanics := f.Panics > j.lastPanics
+	j.lastPanics = f.Panics
+	if !j.recentPanic.isActive(f.NowMs) {
+		j.streak = 0
 	}
-	hasNew := f.Panics > p.panics
-	if hasNew {
-		p.panicRounds++
+	if hasNewPanics {
+		j.streak++
 	}
-	p.panics = f.Panics
-	p.panicked.update(f.NowMs, hasNew, FlappingMs)
-	return p.panicking.update(f.NowMs, hasNew && p.panicRounds >= panicRoundsMax, panicHoldMs)
+	j.recentPanic.update(f.NowMs, hasNewPanics, FlappingMs)
+	panicking := j.panicking.update(f.NowMs, hasNewPanics && j.streak >= panicStreakLimit, panicHoldMs)
+	return (Interrupted | Unstable | Crashing).If(panicking)
 }

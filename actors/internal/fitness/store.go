@@ -1,56 +1,134 @@
 package fitness
 
-import (
-	"slices"
+import "slices"
+
+// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. placed promises
+// that the board works again after 15 s (invariant I10 in ARCHITECTURE.md). The load balancer and the browsers have
+// the remaining time to react.
+const (
+	// storeSilentMs is how long the store may leave the probes unanswered before it counts as silent.
+	storeSilentMs = 2500
+	// StoreGraceMs is how long the store must fail for this node, while it works for a peer, before the node reacts.
+	// The node waits because nodes notice an outage of the whole store at different moments.
+	StoreGraceMs = 3000
+	// longGraceMs is the wait before a fault if the evidence is weak. An overloaded store leaves single nodes without
+	// an answer by chance, and releases up to 0.5.0 take longer to notice an outage.
+	longGraceMs = 15_000
+	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
+	outOfTouchMs = storeSilentMs + StoreGraceMs
 )
 
-// judgeStore finds out whether other nodes may be storing changes that this node cannot read. If the store fails for
-// all nodes, nothing can change, so all nodes keep showing the board.
-func (d *Decider) judgeStore(f *Facts, noStore bool) Condition {
-	onlyPeersHaveStoreMs := d.onlyPeersHaveStore.update(f.NowMs, noStore && f.anyPeerWithout(NoStore))
-	graceMs := int64(longGraceMs)
-	// A node without processor time may have answers in its sockets that it has not read yet.
-	isBusy := d.last.HasAny(TimersLate)
-	if d.last.HasAny(StoreLost) || !isBusy && slices.ContainsFunc(f.Peers, reportsQuickStore) {
-		graceMs = StoreGraceMs
-	}
-	storeLost := onlyPeersHaveStoreMs >= graceMs
+// Findings are held for these periods after their cause has ended.
+const (
+	// noStoreHoldMs keeps one answer among many timeouts from convincing the peers that this node has the store.
+	noStoreHoldMs = StoreGraceMs
+	// tilesCatchUpMs gives the node's copy of the board time to catch up. The node learns from its peers' next status
+	// messages that it has missed tiles, and then fetches those tiles.
+	tilesCatchUpMs = 3000
+	// recordsCatchUpMs gives the node time to read the records that it has missed. It includes the time for a hanging
+	// read to time out.
+	recordsCatchUpMs = 7000
+	// recordsLateHoldMs must let the tiles catch up, because TilesStale ends when RecordsLate ends.
+	recordsLateHoldMs = tilesCatchUpMs
+)
 
-	// Privacy cannot wait for the proof of a fault, so a node that is merely late also shows nothing.
-	storeSilent := f.StoreSilentMs > storeSilentMs
-	missesRecordsMs := d.missesRecords.update(f.NowMs, storeSilent && slices.ContainsFunc(f.Peers, reportsWorkingStore))
-	lacksSettingsMs := d.settings.update(f)
-	lateMs := max(missesRecordsMs, lacksSettingsMs)
-	recordsLate := d.recordsLate.update(f.NowMs, lateMs >= StoreGraceMs, tilesCatchUpMs)
+// storeJudge finds out whether other nodes may be storing changes that this node cannot read. The node could then show
+// what a moderator has hidden. If the store fails for all nodes, nothing can change, so all nodes keep showing the
+// board.
+type storeJudge struct {
+	failsOnlyHere  stopwatch // runs while reads or writes fail for this node, but the store works for a peer
+	silentOnlyHere stopwatch // runs while reads fail for this node, but the store works for a peer
+	settingsWait   settingsWait
 
-	// A node that hears neither the store nor a majority of the cluster must assume that the fault is its own.
-	// For an edge, half of the cluster is enough, counting the edge itself. So in a cluster of one owner and one edge,
-	// the edge keeps showing the board when the owner dies.
-	heard := 1 + len(f.Peers) // including this node
-	hearsOnlyHalf := f.MissingMembers == heard
-	inMinority := f.MissingMembers > heard || (hearsOnlyHalf && !f.Edge)
-	outOfTouch := inMinority && f.StoreSilentMs > outOfTouchMs
-	// A long gap between two decisions means that the process was frozen, while the other members may have gone on.
-	wasFrozen := f.ExpectedMembers > 0 && f.NowMs-d.lastMs > outOfTouchMs
-	// Stale records stay stale for as long as the store is silent.
-	missesChanges := storeSilent && (storeLost || d.recordsStale.isActive(d.lastMs))
-	isStuck := lacksSettingsMs >= longGraceMs
-	recordsStale := d.recordsStale.update(f.NowMs, missesChanges || outOfTouch || wasFrozen || isStuck, recordsCatchUpMs)
-	lacksRecords := recordsStale || recordsLate
-
-	// Tiles come from the peers, so a node with stale records may still show a public board. A private board needs
-	// current records, which say who may see it. The board is known to be public if this node's settings say so,
-	// no peer has newer settings, and some peer has current records. Just after a freeze, the peers' statuses may be
-	// outdated, so they confirm nothing.
-	confirmedPublic := !f.Private && !wasFrozen && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|RecordsLate)
-	tilesStale := d.tilesStale.update(f.NowMs, lacksRecords && !confirmedPublic, tilesCatchUpMs)
-
-	// Once the board is confirmed as public, TilesStale lasts another tilesCatchUpMs, or until the records are current.
-	return StoreLost.If(storeLost) | RecordsStale.If(recordsStale) | RecordsLate.If(recordsLate) |
-		TilesStale.If(lacksRecords && tilesStale)
+	noStore, recordsLate, recordsStale, tilesStale hold // each holds the finding of that name
 }
 
-// reportsWorkingStore reports whether a peer is newer than release 0.5.0, and says that it can use the store.
+// symptom returns NoStore, or 0.
+func (j *storeJudge) symptom(f *Facts) Condition {
+	return NoStore.If(j.noStore.update(f.NowMs, f.storeFails(), noStoreHoldMs))
+}
+
+// judge returns StoreLost, RecordsLate, RecordsStale and TilesStale, as far as they apply. last and lastMs are the
+// result and the time of the previous decision.
+func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
+	failsOnlyHereMs := j.failsOnlyHere.update(f.NowMs, f.storeFails() && f.anyPeerWithout(NoStore))
+	storeLost := failsOnlyHereMs >= graceBeforeStoreLostMs(f, last)
+
+	// RecordsLate protects privacy, so it never waits for the long grace.
+	peerHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
+	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerHasStore)
+	lacksSettingsMs := j.settingsWait.update(f)
+	isBehind := silentOnlyHereMs >= StoreGraceMs || lacksSettingsMs >= StoreGraceMs
+	recordsLate := j.recordsLate.update(f.NowMs, isBehind, recordsLateHoldMs)
+
+	// RecordsStale has four causes.
+	// 1. The node cannot read, and has either lost the store or not yet caught up with earlier changes.
+	wasStale := j.recordsStale.isActive(lastMs)
+	cannotCatchUp := f.storeIsSilent() && (storeLost || wasStale)
+	// 2. The node hears neither the store nor enough members, so it must assume that the others go on without it.
+	outOfTouch := f.StoreSilentMs > outOfTouchMs && f.hearsTooFewMembers()
+	// 3. A long gap between two decisions shows that the process was frozen, while other members may have gone on.
+	wasFrozen := f.NowMs-lastMs > outOfTouchMs && f.ExpectedMembers > 0
+	// 4. The node still has not read the settings that a peer has had for a long time.
+	settingsStuck := lacksSettingsMs >= longGraceMs
+	mayMissChanges := cannotCatchUp || outOfTouch || wasFrozen || settingsStuck
+	recordsStale := j.recordsStale.update(f.NowMs, mayMissChanges, recordsCatchUpMs)
+
+	tilesStale := j.areTilesStale(f, recordsLate || recordsStale, wasFrozen)
+	return StoreLost.If(storeLost) | RecordsLate.If(recordsLate) | RecordsStale.If(recordsStale) |
+		TilesStale.If(tilesStale)
+}
+
+// graceBeforeStoreLostMs returns how long the store must fail only for this node before the node is StoreLost.
+func graceBeforeStoreLostMs(f *Facts, last Condition) int64 {
+	switch {
+	case last.HasAny(StoreLost): // a longer grace would now withdraw the fault
+		return StoreGraceMs
+	case last.HasAny(TimersLate): // the node lacks CPU time, so the store's answers may wait unread in its sockets
+		return longGraceMs
+	case slices.ContainsFunc(f.Peers, reportsQuickStore): // so the store is not overloaded
+		return StoreGraceMs
+	}
+	return longGraceMs
+}
+
+// areTilesStale reports whether the node must stop showing tiles. Tiles come from the peers, so a node that lacks
+// records may still show a public board. A private board needs current records, which say who may see it.
+func (j *storeJudge) areTilesStale(f *Facts, lacksRecords, wasFrozen bool) bool {
+	// Just after a freeze, the peers' statuses may be outdated, so they confirm nothing.
+	surelyPublic := !wasFrozen && f.peersConfirmPublicBoard()
+	isHeld := j.tilesStale.update(f.NowMs, lacksRecords && !surelyPublic, tilesCatchUpMs)
+	return isHeld && lacksRecords // current records end the hold early
+}
+
+// peersConfirmPublicBoard reports whether the node's settings make the board public, and are the newest settings.
+// Only a peer with current records can vouch that the store has no newer settings.
+func (f *Facts) peersConfirmPublicBoard() bool {
+	return !f.Private && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|RecordsLate)
+}
+
+// hearsTooFewMembers reports whether the node and its peers are no majority of the members.
+//
+// For an edge, exactly half is enough. So in a cluster of one owner and one edge, the edge keeps showing the board when
+// the owner dies.
+func (f *Facts) hearsTooFewMembers() bool {
+	present := 1 + len(f.Peers) // including this node
+	if f.Edge {
+		return present < f.MissingMembers
+	}
+	return present <= f.MissingMembers
+}
+
+func (f *Facts) storeIsSilent() bool { return f.StoreSilentMs > storeSilentMs }
+
+func (f *Facts) storeFails() bool { return f.storeIsSilent() || f.WritesFail }
+
+// lacksSettings reports whether a peer has newer settings than this node.
+func (f *Facts) lacksSettings() bool {
+	return slices.ContainsFunc(f.Peers, func(peer OtherNode) bool { return peer.SettingsVersion > f.SettingsVersion })
+}
+
+// reportsWorkingStore reports whether a peer says that it can use the store. Releases up to 0.5.0 do not say so.
 func reportsWorkingStore(peer OtherNode) bool {
 	return peer.Condition.HasAny(Reported) && !peer.Condition.HasAny(NoStore)
 }
@@ -63,7 +141,7 @@ func reportsQuickStore(peer OtherNode) bool {
 // settingsWait measures how long a node has lacked the settings that a peer has.
 type settingsWait struct {
 	version uint64 // of the node's settings at the previous update
-	waiting timer
+	waiting stopwatch
 }
 
 // update returns the wait in milliseconds. Each version that the node reads begins a new wait, so that a series of
