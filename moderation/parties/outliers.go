@@ -8,12 +8,13 @@ import (
 )
 
 const (
-	// People have painted in the same place if their squares of placeTiles are equal or adjacent.
-	placeTiles = 3
-	// The same goes for the time, which is cut into this many equal periods.
-	periods = 8
-	// Somebody stands out if they have less than this share of the company that the median person has.
-	outlierShare = 1.0 / 3
+	// placeCellTiles is the side of the cells by which places are compared. Adjacent cells count as the same place.
+	placeCellTiles = 3
+	// timePeriods is the number of equal periods into which the time from the first to the last change is divided.
+	// Adjacent periods count as the same time.
+	timePeriods = 8
+	// outlierTypicality is the typicality (see Person) below which a person is marked as differing from the others.
+	outlierTypicality = 1.0 / 3
 )
 
 // Aspect is a way in which a person can differ from the others.
@@ -26,42 +27,49 @@ const (
 	AspectTime   Aspect = "time"
 )
 
-// Person is one painter's share of some placements.
+// Person has one person's part of the changes that were given to OutliersFirst.
 type Person struct {
 	Changes []board.TileChange // in time order; never empty
-	Differs Aspect             // in which the person stands out most; "" if they do not stand out
+	Differs Aspect             // the aspect in which the person differs most; "" if the person is no outlier
 
-	// company is how many people have painted like this one, relative to the median person.
-	// It is measured in the aspect in which it is lowest.
-	company float64
+	// typicality is how many people have painted like this person, divided by the median of that number over all
+	// people. Each aspect gives such a ratio. The field has the lowest of them, and is at most 1.
+	//
+	// For example, 20 people paint in black and one person paints in red. In colour, the median is 20. So those who
+	// paint in black have the typicality 20/20, and the person who paints in red has 1/20.
+	typicality float64
 }
 
-// OutliersFirst splits some changes by painter. Those who differ most from the rest come first.
-// changes are in time order.
+// OutliersFirst splits some changes by person. The people who differ most from the rest come first, because they are
+// the most likely bystanders. The changes must be in time order.
 func OutliersFirst(changes []board.TileChange) []Person {
 	if len(changes) == 0 {
 		return nil
 	}
-	people := byPainter(changes)
-	startMs := changes[0].AtMs
-	periodMs := (changes[len(changes)-1].AtMs-startMs)/periods + 1
-	// Each aspect is a grid, on which adjacent squares count as alike. No two colours are adjacent.
-	compare(people, AspectColour, func(c board.TileChange) board.Point { return board.Point{X: 2 * int(c.Colour)} })
-	compare(people, AspectPlace, func(c board.TileChange) board.Point { return squareOf(c.Tile, placeTiles) })
-	compare(people, AspectTime, func(c board.TileChange) board.Point {
-		return board.Point{X: int((c.AtMs - startMs) / periodMs)}
-	})
-	slices.SortStableFunc(people, func(a, b Person) int { return cmp.Compare(a.company, b.company) })
+	startMs, endMs := changes[0].AtMs, changes[len(changes)-1].AtMs
+	periodMs := (endMs-startMs)/timePeriods + 1 // the 1 keeps the last change inside the last period
+
+	// Each aspect puts the changes on a grid of its own. Changes in the same cell or in adjacent cells are alike.
+	// The grids of time and colour have only one row. An empty cell separates the colours, so that no two are alike.
+	placeCell := func(c board.TileChange) cell { return cellOf(c.Tile, placeCellTiles) }
+	timeCell := func(c board.TileChange) cell { return cell{column: int((c.AtMs - startMs) / periodMs)} }
+	colourCell := func(c board.TileChange) cell { return cell{column: 2 * int(c.Colour)} }
+
+	people := splitByPerson(changes)
+	rateTypicality(people, AspectColour, colourCell)
+	rateTypicality(people, AspectPlace, placeCell)
+	rateTypicality(people, AspectTime, timeCell)
+	slices.SortStableFunc(people, func(a, b Person) int { return cmp.Compare(a.typicality, b.typicality) })
 	return people
 }
 
-// byPainter returns the people in the order of their first changes.
-func byPainter(changes []board.TileChange) (people []Person) {
+// splitByPerson returns the people in the order of their first changes. All start as fully typical.
+func splitByPerson(changes []board.TileChange) (people []Person) {
 	indexOf := map[board.UserID]int{}
 	for _, c := range changes {
 		if _, isKnown := indexOf[c.User]; !isKnown {
 			indexOf[c.User] = len(people)
-			people = append(people, Person{company: 1})
+			people = append(people, Person{typicality: 1})
 		}
 		person := &people[indexOf[c.User]]
 		person.Changes = append(person.Changes, c)
@@ -69,18 +77,37 @@ func byPainter(changes []board.TileChange) (people []Person) {
 	return people
 }
 
-// compare lowers the company of the people who have less of it in one aspect. locate puts a change on its grid.
-func compare(people []Person, aspect Aspect, locate func(board.TileChange) board.Point) {
-	peopleNear := map[board.Point]int{}
+// rateTypicality updates each person who is less typical in this aspect than in the aspects rated before.
+// locate returns a change's cell in the aspect's grid.
+func rateTypicality(people []Person, aspect Aspect, locate func(board.TileChange) cell) {
+	alike := countAlike(people, locate)
+	median := slices.Sorted(slices.Values(alike))[len(alike)/2]
+	for i := range people {
+		person := &people[i]
+		typicality := alike[i] / median
+		if typicality >= person.typicality {
+			continue
+		}
+		person.typicality = typicality
+		if typicality < outlierTypicality {
+			person.Differs = aspect
+		}
+	}
+}
+
+// countAlike returns, for each person, how many people have painted like that person. For each of the person's changes,
+// it counts the people with a change in the same cell or an adjacent cell, including the person. It returns the mean.
+func countAlike(people []Person, locate func(board.TileChange) cell) []float64 {
+	peopleNear := map[cell]int{}
 	for _, person := range people {
-		reached := map[board.Point]bool{}
+		cellsNearPerson := map[cell]bool{}
 		for _, c := range person.Changes {
-			for _, square := range around(locate(c)) {
-				reached[square] = true
+			for _, near := range locate(c).neighbourhood() {
+				cellsNearPerson[near] = true
 			}
 		}
-		for square := range reached {
-			peopleNear[square]++
+		for near := range cellsNearPerson {
+			peopleNear[near]++
 		}
 	}
 	means := make([]float64, len(people))
@@ -91,12 +118,5 @@ func compare(people []Person, aspect Aspect, locate func(board.TileChange) board
 		}
 		means[i] = float64(sum) / float64(len(person.Changes))
 	}
-	median := slices.Sorted(slices.Values(means))[len(means)/2]
-	for i := range people {
-		person, company := &people[i], means[i]/median
-		if company < min(person.company, outlierShare) {
-			person.Differs = aspect
-		}
-		person.company = min(person.company, company)
-	}
+	return means
 }

@@ -1,15 +1,25 @@
-// Package parties sorts the placements around a tile into parties: people who have painted one thing together.
-// It does not know what a picture shows, and so it never says who is right (ADR 0047). It does no I/O.
+// Package parties sorts the placements around a tile into parties. A party is the people who have painted one drawing
+// together. The package does not know what a drawing shows, so it never says who is right (ADR 0047). It does no I/O.
 //
-// The result is only a proposal. The host sees each person's own tiles before a ban, and leaves bystanders out.
-// So the rules only have to keep a raid together, and apart from the art below it.
+// The result is only a proposal. Before a ban, a moderator sees each person's own tiles, and can leave bystanders out.
+// So the package only has to keep the vandals of a raid in one party, and the artists of the damaged art in another.
 //
-//	parties.go   Split, where to begin
-//	links.go     finds the pairs of placements that look like parts of one drawing
-//	sets.go      joins such pairs, and counts who has painted over whom
-//	outliers.go  orders a party's people by how much they differ from the rest
+// The package uses these terms:
+//   - A placement is one person colouring one tile. A board.TileChange, or change, is the record of a placement.
+//   - The lead is the placement from which a moderator's search starts, such as a placement that a player has reported.
+//   - A link is a pair of placements that look like parts of one drawing.
+//   - A set is placements that links have joined so far. In the end, each set is the work of one party.
 //
-// moderation/scenes_test.go judges the result by simulated events.
+// Read the files in this order:
+//
+//	parties.go     Split, which runs all steps
+//	placements.go  notes what each placement has painted over
+//	rules.go       says which placements look like parts of one drawing
+//	links.go       finds the links of a rule
+//	sets.go        joins sets, and says which sets must stay apart
+//	outliers.go    OutliersFirst, a separate step that orders a party's people so that bystanders come first
+//
+// The thresholds are heuristics. moderation/scenes_test.go scores them on simulated raids, so run it after a change.
 package parties
 
 import (
@@ -19,79 +29,105 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// spotTiles is how far the spot reaches from the lead: as far as a word that several people have written.
-// The spot also includes the area of the lead's party.
-const spotTiles = 32
+// nearbyTiles is how far from the lead, in each direction, Split looks for other parties. That is about the length of
+// a word that several people have written.
+const nearbyTiles = 32
 
-// Spot is what is known about the surroundings of one placement, the lead.
+// Spot is what is known about the surroundings of the lead.
 type Spot struct {
 	Lead       board.TileChange   // must be one of Changes
 	Changes    []board.TileChange // in time order
-	CooldownMs int64
-	Networks   map[board.UserID]string // lacks people whose network is unknown, or has "" for them
+	CooldownMs int64              // the board's wait between two placements of one person
+	// Networks has the block of IP addresses from which each person came. An unknown network is missing, or "".
+	Networks map[board.UserID]string
 }
 
-// Party is the placements of people who have painted one thing. Somebody who has painted two things is in two parties.
+// Party has the placements of the people who have painted one drawing. A person may be in several parties.
 type Party struct {
 	Changes []board.TileChange // in time order; never empty
-	Rect    board.Rect         // the smallest rectangle around them
-	Covered []int              // the indexes of the parties of which it has painted over more than stray tiles
+	Rect    board.Rect         // the smallest rectangle around Changes
+	// Covered lists the parties that this party has painted over, as indexes into the result of Split.
+	// A few stray tiles do not count.
+	Covered []int
 }
 
-// Split returns the parties that have painted at the spot. The lead's party is first.
-// The others follow by how much they have painted near the lead.
+// Split returns the lead's party, followed by the other parties nearby. A party comes earlier if it has painted more
+// tiles close to the lead.
 func Split(spot Spot) []Party {
-	placements := describe(spot.Changes)
-	sets := newSets(placements)
-	turnMs := max(spot.CooldownMs, turnMinMs)
-	// The links that are closest in time come first. So a raid and the art below it each grow into one set,
-	// before a shared colour links the two. By then they are rivals, and stay apart.
+	sets := joinPlacements(spot)
+	leadSet := sets.setOf[slices.Index(spot.Changes, spot.Lead)]
+	others := setsNearby(sets.finish(), leadSet, spot.Lead.Tile)
+	return toParties(append([]*set{leadSet}, others...))
+}
+
+// joinPlacements starts with one set for each placement. It then joins the sets at the two ends of each link, unless
+// they must stay apart.
+//
+// The order of the links matters. Each rule's links come with the shortest time gap first. So a raid and the older art
+// below it each grow into a large set before a shared colour links the two. By then, areRivals keeps them apart.
+func joinPlacements(spot Spot) *partition {
+	placements := toPlacements(spot.Changes)
+	sets := newPartition(placements)
 	for _, rule := range rulesFor(spot) {
-		for _, l := range rule.links(placements, turnMs) {
-			a, b := sets.of(l.earlier), sets.of(l.later)
-			if a == b || areRivals(a, b) || rule.comparesColours && lookDifferent(a, b) {
+		for _, link := range findLinks(placements, rule) {
+			a, b := sets.setOf[link.earlier], sets.setOf[link.later]
+			if a == b || areRivals(a, b) {
+				continue
+			}
+			if rule.needsSimilarColours && haveDifferentColours(a, b) {
 				continue
 			}
 			sets.join(a, b)
 		}
 	}
-	lead := sets.of(slices.Index(spot.Changes, spot.Lead))
-	return partiesOf(atSpot(sets.collect(), lead, spot.Lead.Tile))
+	return sets
 }
 
-// atSpot returns the sets that have a tile at the spot, in the order of Split. lead is the set of leadTile's placement.
-func atSpot(all []*set, lead *set, leadTile board.Point) []*set {
-	const side = 2*spotTiles + 1
-	area := board.Rect{X: leadTile.X - spotTiles, Y: leadTile.Y - spotTiles, Width: side, Height: side}
-	area = area.Union(Bounds(lead.changes))
-	isInArea := func(c board.TileChange) bool { return area.Contains(c.Tile) }
-	weight := map[*set]float64{}
-	var others []*set
+// setsNearby returns the sets, except leadSet, that have a tile nearby. The set with the highest closeness comes first.
+// Nearby is the smallest rectangle that contains both leadSet and all tiles within nearbyTiles of leadTile.
+func setsNearby(all []*set, leadSet *set, leadTile board.Point) []*set {
+	const side = 2*nearbyTiles + 1
+	aroundLead := board.Rect{X: leadTile.X - nearbyTiles, Y: leadTile.Y - nearbyTiles, Width: side, Height: side}
+	nearby := aroundLead.Union(Bounds(leadSet.changes))
+	isNearby := func(c board.TileChange) bool { return nearby.Contains(c.Tile) }
+
+	var found []*set
+	scores := map[*set]float64{}
 	for _, s := range all {
-		if s == lead || !slices.ContainsFunc(s.changes, isInArea) {
-			continue
-		}
-		others = append(others, s)
-		for _, c := range s.changes {
-			dx, dy := c.Tile.X-leadTile.X, c.Tile.Y-leadTile.Y
-			weight[s] += 1 / float64(spotTiles+dx*dx+dy*dy) // the sum keeps one close tile from outweighing a drawing
+		if s != leadSet && slices.ContainsFunc(s.changes, isNearby) {
+			found = append(found, s)
+			scores[s] = closeness(s.changes, leadTile)
 		}
 	}
-	slices.SortStableFunc(others, func(a, b *set) int { return cmp.Compare(weight[b], weight[a]) })
-	return slices.Insert(others, 0, lead)
+	slices.SortStableFunc(found, func(a, b *set) int { return cmp.Compare(scores[b], scores[a]) })
+	return found
 }
 
-func partiesOf(listed []*set) []Party {
+// closeness scores how much of a drawing lies close to leadTile. Each change adds a weight that falls with the square
+// of its distance.
+func closeness(changes []board.TileChange, leadTile board.Point) (score float64) {
+	// The damping keeps one very close tile from outweighing a whole drawing. A change on leadTile itself weighs 1/32,
+	// and a change 6 tiles away still weighs 1/68, which is about half as much.
+	const damping = 32
+	for _, c := range changes {
+		dx, dy := c.Tile.X-leadTile.X, c.Tile.Y-leadTile.Y
+		score += 1 / float64(damping+dx*dx+dy*dy)
+	}
+	return score
+}
+
+// toParties returns a party for each set, in the same order.
+func toParties(sets []*set) []Party {
 	indexOf := map[*set]int{}
-	for i, s := range listed {
+	for i, s := range sets {
 		indexOf[s] = i
 	}
-	parties := make([]Party, len(listed))
-	for i, s := range listed {
+	parties := make([]Party, len(sets))
+	for i, s := range sets {
 		party := Party{Changes: s.changes, Rect: Bounds(s.changes)}
-		for other := range s.covered {
-			index, isListed := indexOf[other]
-			if isListed && s.covers(other) {
+		for below := range s.paintedOver {
+			index, isInResult := indexOf[below]
+			if isInResult && s.covers(below) {
 				party.Covered = append(party.Covered, index)
 			}
 		}

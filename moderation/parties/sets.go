@@ -2,108 +2,113 @@ package parties
 
 import "github.com/placed-board/placed/board"
 
-// Artists slip now and then. So a set covers another only if it has painted over more than one in strayOneIn tiles
-// of the smaller of the two.
-const strayOneIn = 5
-
-// set is placements that have been joined so far. In the end, each set is a party.
+// set is placements that have been joined so far.
 type set struct {
-	members []int                // the indexes of its placements
-	colours map[board.Colour]int // counts its placements in each colour
-	covered map[*set]int         // counts how often it has painted over each other set
-	// coveredBy has the sets in whose covered this one appears. A join has to update those.
-	coveredBy map[*set]bool
-	changes   []board.TileChange // in time order; filled by collect
+	members       []int                // the indexes of its placements
+	colours       map[board.Colour]int // how many of its placements have each colour
+	paintedOver   map[*set]int         // how many placements of each other set it has painted over
+	paintedOverBy map[*set]bool        // the sets that have painted over this set; join must update their counts
+	changes       []board.TileChange   // in time order; nil until partition.finish fills it in
 }
 
-// sets is a partition of a spot's placements, which are named by their indexes.
-type sets struct {
+func (s *set) size() int { return len(s.members) }
+
+// partition divides a spot's placements into sets. Each placement is in exactly one set.
+type partition struct {
 	placements []placement
-	owners     []*set // by placement
+	setOf      []*set // by the index of the placement
 }
 
-// newSets puts each placement into a set of its own.
-func newSets(placements []placement) *sets {
-	s := &sets{placements: placements, owners: make([]*set, len(placements))}
+// newPartition puts each placement into a set of its own.
+func newPartition(placements []placement) *partition {
+	setOf := make([]*set, len(placements))
 	for i, p := range placements {
-		s.owners[i] = &set{members: []int{i}, colours: map[board.Colour]int{p.Colour: 1}}
-		// Covers may refer to a stamp or a rollback in between, which is not among the placements.
-		if p.Covers && p.below != none && placements[p.below].Colour != p.Colour {
-			addCovered(s.owners[i], s.owners[p.below], 1)
+		setOf[i] = &set{members: []int{i}, colours: map[board.Colour]int{p.Colour: 1}}
+		if paintsOverPrevious(p, placements) {
+			addPaintedOver(setOf[i], setOf[p.previous], 1)
 		}
 	}
-	return s
+	return &partition{placements: placements, setOf: setOf}
 }
 
-func (s *sets) of(placement int) *set { return s.owners[placement] }
-
-// join merges two different sets. It moves the smaller one into the larger one.
-func (s *sets) join(a, b *set) {
+// join merges two different sets. It moves the smaller set into the larger set.
+func (p *partition) join(a, b *set) {
 	large, small := a, b
-	if len(large.members) < len(small.members) {
+	if large.size() < small.size() {
 		large, small = small, large
 	}
 	for _, i := range small.members {
-		s.owners[i] = large
+		p.setOf[i] = large
 	}
 	large.members = append(large.members, small.members...)
 	for colour, count := range small.colours {
 		large.colours[colour] += count
 	}
-	for below, count := range small.covered {
-		delete(below.coveredBy, small)
-		addCovered(large, below, count)
+	// What small has painted over now counts as painted over by large.
+	for below, count := range small.paintedOver {
+		delete(below.paintedOverBy, small)
+		addPaintedOver(large, below, count)
 	}
-	for above := range small.coveredBy {
-		addCovered(above, large, above.covered[small])
-		delete(above.covered, small)
+	// The sets that have painted over small have now painted over large.
+	for above := range small.paintedOverBy {
+		addPaintedOver(above, large, above.paintedOver[small])
+		delete(above.paintedOver, small)
 	}
 }
 
-// collect fills in the changes of all sets, and returns the sets in the order of their first placements.
-func (s *sets) collect() (all []*set) {
-	for i, p := range s.placements {
-		owner := s.of(i)
-		if owner.changes == nil {
-			all = append(all, owner)
+// finish fills in the changes of all sets, and returns the sets in the order of their first placements.
+// Call it once, after the last join.
+func (p *partition) finish() (all []*set) {
+	for i, s := range p.setOf {
+		if s.changes == nil {
+			all = append(all, s)
 		}
-		owner.changes = append(owner.changes, p.TileChange)
+		s.changes = append(s.changes, p.placements[i].TileChange)
 	}
 	return all
 }
 
-// addCovered notes that one set has painted over some tiles of another.
-func addCovered(above, below *set, tiles int) {
+// addPaintedOver records that the set above has painted over count more placements of the set below.
+func addPaintedOver(above, below *set, count int) {
 	if above == below {
 		return
 	}
-	if above.covered == nil {
-		above.covered = map[*set]int{}
+	if above.paintedOver == nil {
+		above.paintedOver = map[*set]int{}
 	}
-	if below.coveredBy == nil {
-		below.coveredBy = map[*set]bool{}
+	if below.paintedOverBy == nil {
+		below.paintedOverBy = map[*set]bool{}
 	}
-	above.covered[below] += tiles
-	below.coveredBy[above] = true
+	above.paintedOver[below] += count
+	below.paintedOverBy[above] = true
 }
 
-// covers reports whether a set has painted over more than stray tiles of another.
+// covers reports whether s has painted over the other set too often for an accident. Artists slip now and then, so up
+// to strayPercent of the smaller set's size is tolerated. With sets of 50 and 400 placements, that is 10 placements.
 func (s *set) covers(other *set) bool {
-	return strayOneIn*s.covered[other] > min(len(s.members), len(other.members))
+	const strayPercent = 20
+	tolerated := min(s.size(), other.size()) * strayPercent / 100
+	return s.paintedOver[other] > tolerated
 }
 
-// areRivals reports whether one of two sets covers the other.
+// areRivals reports whether one of two sets covers the other. Rivals are not joined.
 func areRivals(a, b *set) bool { return a.covers(b) || b.covers(a) }
 
-// lookDifferent reports whether two sets are drawings of their own, whose mixes of colours agree by at most half.
-func lookDifferent(a, b *set) bool {
-	if min(len(a.members), len(b.members)) <= fewTiles {
-		return false
+// haveDifferentColours reports whether the colour mixes of two sets overlap by at most half.
+//
+// The overlap is the sum, over all colours, of the smaller of the two shares. For example, a set is 80% red and 20%
+// white, and another set is 30% red and 70% white. They overlap by 30% + 20% = 50%, so they count as different.
+func haveDifferentColours(a, b *set) bool {
+	if min(a.size(), b.size()) <= fewTiles {
+		return false // such a small set says nothing about the colours of its drawing
 	}
-	// The agreement is the sum of the smaller share of each colour. Scaling by both sizes keeps it a whole number.
-	sizeA, sizeB, agreement := len(a.members), len(b.members), 0
-	for colour, count := range a.colours {
-		agreement += min(count*sizeB, b.colours[colour]*sizeA)
+	// All shares are fractions with this common denominator, so that nothing is rounded.
+	denominator := a.size() * b.size()
+	overlap := 0
+	for colour := range a.colours {
+		shareInA := a.colours[colour] * b.size()
+		shareInB := b.colours[colour] * a.size()
+		overlap += min(shareInA, shareInB)
 	}
-	return 2*agreement <= sizeA*sizeB
+	return overlap <= denominator/2
 }

@@ -1,0 +1,55 @@
+package parties
+
+import "github.com/placed-board/placed/board"
+
+// noIndex is the index of a placement that does not exist.
+const noIndex = -1
+
+// placement is a change, together with what the earlier changes of its tile say about it. A placement has the same
+// index as its change has in Spot.Changes.
+type placement struct {
+	board.TileChange
+	previous int // the index of the previous placement on the same tile, or noIndex
+	origin   origin
+}
+
+// origin says when and on what a placement was painted. A repair inherits the origin of the placement that it restores.
+//
+// For example, an artist paints a blank tile red at 10:00. A vandal paints it black, and a defender paints it red again
+// at 10:30. The defender's placement is a repair, so its origin is "at 10:00, on a blank tile". The rules therefore
+// link the defender with the artists, and not with the vandals who were active at 10:30.
+type origin struct {
+	atMs          int64
+	onPaintedTile bool
+}
+
+// toPlacements returns a placement for each change.
+func toPlacements(changes []board.TileChange) []placement {
+	placements := make([]placement, len(changes))
+	latestOnTile := map[board.Point]int{}
+	for i, c := range changes {
+		previous, isPainted := latestOnTile[c.Tile]
+		p := placement{TileChange: c, previous: noIndex, origin: origin{atMs: c.AtMs, onPaintedTile: isPainted}}
+		if isPainted {
+			p.previous = previous
+			beforePrevious := placements[previous].previous
+			isRepair := beforePrevious != noIndex && placements[beforePrevious].Colour == c.Colour
+			if isRepair {
+				p.origin = placements[beforePrevious].origin
+			}
+		}
+		placements[i] = p
+		latestOnTile[c.Tile] = i
+	}
+	return placements
+}
+
+// paintsOverPrevious reports whether p has replaced another person's colour, which the previous placement had set.
+func paintsOverPrevious(p placement, placements []placement) bool {
+	if p.previous == noIndex {
+		return false
+	}
+	// TileChange.Covers says that p has replaced another person's colour. But a moderator may have brought that colour
+	// back with a rollback, which is not among the placements. So the colours are compared too.
+	return p.Covers && placements[p.previous].Colour != p.Colour
+}

@@ -1,0 +1,118 @@
+package parties
+
+import (
+	"math"
+
+	"github.com/placed-board/placed/board"
+)
+
+// A rule divides the board into square cells. It links placements only within a cell, or between adjacent cells.
+// These are the sides of the cells, in tiles.
+const (
+	smallCellTiles = 2             // for the placements of different people, which must nearly touch
+	largeCellTiles = 4             // for the placements of one person, who moves about within a drawing
+	wholeBoard     = board.SideMax // one cell contains all tiles, so the distance does not matter
+)
+
+// Time gaps are measured in turns, so that the rules suit both fast and slow boards. A turn is the board's cooldown.
+const (
+	turnMinMs     = 5000 // replaces a shorter cooldown, because people need time to choose a tile
+	togetherTurns = 2    // people who place within this gap paint at the same time
+	pauseTurns    = 15   // the work on one drawing may pause for this long
+)
+
+const (
+	// fewTiles is the most placements that are too few to be a drawing by themselves.
+	fewTiles = 5
+	// fewColours is the most colours that one person usually needs for a drawing.
+	fewColours = 5
+)
+
+// rule says which placements to link. Two placements are linked if the rule applies to both, their traits are equal,
+// and they are close enough in space and time.
+type rule struct {
+	appliesTo func(placement) bool
+	traitsOf  func(placement) traits
+	cellTiles int   // the side of a cell
+	withinMs  int64 // the time gap between the two origins must be less than this
+	// needsSimilarColours makes a link count only if the two whole sets have a similar mix of colours.
+	// Otherwise, two drawings would be joined merely because they touch in a colour that both use.
+	needsSimilarColours bool
+}
+
+// traits is what two placements must have in common for a link. A rule sets only the fields that it compares.
+type traits struct {
+	user          board.UserID
+	network       string
+	colour        board.Colour
+	onPaintedTile bool
+}
+
+// rulesFor returns the rules, the most reliable first.
+func rulesFor(spot Spot) []rule {
+	const anyTimeMs = math.MaxInt64
+	turnMs := max(spot.CooldownMs, turnMinMs)
+	tilesBy, coloursBy := tallyByUser(spot.Changes)
+	always := func(placement) bool { return true }
+	noTraits := func(placement) traits { return traits{} }
+
+	return []rule{
+		{
+			// One person draws. Their placements on blank tiles and on painted tiles may be two different drawings.
+			appliesTo: always,
+			traitsOf:  func(p placement) traits { return traits{user: p.User, onPaintedTile: p.origin.onPaintedTile} },
+			cellTiles: largeCellTiles,
+			withinMs:  anyTimeMs,
+		},
+		{
+			// Several people share the work on a line or an area of one colour.
+			appliesTo:           always,
+			traitsOf:            func(p placement) traits { return traits{colour: p.Colour} },
+			cellTiles:           smallCellTiles,
+			withinMs:            pauseTurns * turnMs,
+			needsSimilarColours: true,
+		},
+		{
+			// One person's line of one colour runs from blank tiles onto painted tiles.
+			appliesTo: always,
+			traitsOf:  func(p placement) traits { return traits{user: p.User, colour: p.Colour} },
+			cellTiles: largeCellTiles,
+			withinMs:  anyTimeMs,
+		},
+		{
+			// A crowd paints in any colours, and each of its people places only a few tiles.
+			appliesTo: func(p placement) bool { return tilesBy[p.User] <= fewTiles },
+			traitsOf:  noTraits,
+			cellTiles: smallCellTiles,
+			withinMs:  togetherTurns * turnMs,
+		},
+		{
+			// Several people spray random colours over a drawing.
+			appliesTo: func(p placement) bool { return p.origin.onPaintedTile && len(coloursBy[p.User]) > fewColours },
+			traitsOf:  noTraits,
+			cellTiles: smallCellTiles,
+			withinMs:  togetherTurns * turnMs,
+		},
+		{
+			// A vandal signs up as a new user for every tile, from one network, and paints in several places.
+			appliesTo: func(p placement) bool { return tilesBy[p.User] == 1 && spot.Networks[p.User] != "" },
+			traitsOf:  func(p placement) traits { return traits{network: spot.Networks[p.User], colour: p.Colour} },
+			cellTiles: wholeBoard,
+			withinMs:  togetherTurns * turnMs,
+		},
+	}
+}
+
+// tallyByUser returns how many tiles each person has placed, and which colours each person has used.
+func tallyByUser(changes []board.TileChange) (map[board.UserID]int, map[board.UserID]map[board.Colour]bool) {
+	tilesBy := map[board.UserID]int{}
+	coloursBy := map[board.UserID]map[board.Colour]bool{}
+	for _, c := range changes {
+		tilesBy[c.User]++
+		if coloursBy[c.User] == nil {
+			coloursBy[c.User] = map[board.Colour]bool{}
+		}
+		coloursBy[c.User][c.Colour] = true
+	}
+	return tilesBy, coloursBy
+}
