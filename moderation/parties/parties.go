@@ -2,7 +2,7 @@
 // together. The package does not know what a drawing shows, so it never says who is right (ADR 0047). It does no I/O.
 //
 // The result is only a proposal. Before a ban, a moderator sees each person's own tiles, and can leave bystanders out.
-// So the package only has to keep the vandals of a raid in one party, and the artists of the damaged art in another.
+// So the package only has to keep the vandals of an attack (a raid) together, and apart from the artists.
 //
 // The package uses these terms:
 //   - A placement is one person colouring one tile. A board.TileChange, or change, is the record of a placement.

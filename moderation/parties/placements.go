@@ -49,7 +49,8 @@ func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// TileChange.Covers says that p has replaced another person's colour. But a moderator may have brought that colour
-	// back with a rollback, which is not among the placements. So the colours are compared too.
+	// TileChange.Covers says that p has replaced another person's colour. That is usually the previous placement's
+	// colour. But a moderator may have changed the tile in between, and such edits are not among the placements.
+	// If p has the same colour as the previous placement, p has painted over such an edit instead.
 	return p.Covers && placements[p.previous].Colour != p.Colour
 }

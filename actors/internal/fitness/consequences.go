@@ -6,6 +6,7 @@ import (
 )
 
 // consequence says what a finding costs, and what operators read about it.
+// docs/alerts.md describes the same faults.
 type consequence struct {
 	finding Condition
 	lost    duty.Set        // the duties that the node gives up

@@ -15,8 +15,8 @@
 //   - A node's side is the node and its peers. A healthy cluster has one side, and a split network has several.
 //   - The roster is a list in the store, in which each node writes its condition every second.
 //   - An outsider is a node that runs, according to the roster, but is not on this node's side.
-//   - An owner with edges is a cluster without Cassandra. One node, the owner, has the embedded store and owns
-//     everything. The other nodes, the edges, only hold connections, and use the owner's store.
+//   - In a cluster without Cassandra, one node has the embedded store and owns everything. It is the sole owner.
+//     The other nodes are edges. They only hold the players' connections, and use the owner's store.
 //
 // # Terms for a node's work
 //

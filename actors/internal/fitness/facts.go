@@ -13,9 +13,9 @@ type Facts struct {
 	Address   string
 	InCluster bool      // the node gossips, though it may have no peers at the moment
 	Edge      bool      // the node is an edge
-	SoleOwner bool      // the node is an owner with edges, so no other node can take over
+	SoleOwner bool      // the node is a sole owner, so no other node can take over
 	Observed  Condition // the findings that need no judgement, such as Loading and HasPlayers
-	TimerLag  Delays    // how late the node's timers fire
+	TimerLag  Delays    // how late the node's timers fire; they are late if the node lacks CPU time
 	Panics    int64     // how often an actor has panicked since the start
 
 	// The store. The node probes it with a call every second.

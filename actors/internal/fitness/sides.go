@@ -16,7 +16,7 @@ import (
 //
 // No side loses against a side that is CutOff. So all sides never stay CutOff together.
 type sideJudge struct {
-	cutOff hold
+	cutOff hold // keeps CutOff until the node has fetched the tiles that it has missed
 }
 
 // rank measures a node's right to serve the board. A side has the highest rank of its nodes.
@@ -61,17 +61,17 @@ func (f *Facts) compareSides() (beaten, tied, lostTie bool) {
 	for _, rival := range f.rivals() {
 		byRank := cmp.Compare(rankOf(rival.Condition), ownRank)
 		bySize := cmp.Compare(len(rival.Side), len(ownSide))
-		// Both sides must reach the same result, and releases up to 0.6.0 compare only sizes. So do nodes without
-		// gossip. Several such nodes may share a keyspace on purpose, and must then tie.
+		// Ranks are ignored in two cases. A rival of release 0.6.0 or older compares only sizes, and both sides must
+		// reach the same result. Nodes without gossip may share a keyspace on purpose, and must then tie.
 		usesRanks := f.InCluster && rival.Condition.HasAny(ReportedV2)
-		rivalsLead := bySize
+		rivalAdvantage := bySize // positive if the rival's side is stronger, and 0 for a tie
 		if usesRanks && byRank != 0 {
-			rivalsLead = byRank
+			rivalAdvantage = byRank
 		}
 		switch {
-		case rivalsLead > 0:
+		case rivalAdvantage > 0:
 			beaten = true
-		case rivalsLead == 0:
+		case rivalAdvantage == 0:
 			tied = true
 			lostTie = lostTie || slices.Min(rival.Side) < slices.Min(ownSide)
 		}
@@ -91,8 +91,8 @@ func (f *Facts) rivals() (rivals []OtherNode) {
 	return rivals
 }
 
-// sideRank returns the highest rank of this node and its peers. Like rivals, it skips the peers that may not own.
-// But a peer that is merely CutOff counts, because the comparison of the ranks may end that finding.
+// sideRank returns the highest rank of this node and its peers. It skips the peers that may not own, because the other
+// sides ignore those peers too. But a peer that is merely CutOff counts, because its rank may end that finding.
 func (f *Facts) sideRank() rank {
 	highest := rankOf(f.Observed)
 	for _, peer := range f.Peers {

@@ -34,6 +34,7 @@ func (j *interruptionJudge) judge(f *Facts, isLate bool) Condition {
 	interrupted := j.interrupted.update(f.NowMs, isRepeated, FlappingMs)
 
 	// Only the statuses that arrive just after the silence show whether the peers were interrupted or late too.
+	// othersHaveSpareCPU checks both, because it counts only healthy nodes.
 	wasSilentRecently := j.recentSilence.update(f.NowMs, isSilent, statusDelayMs)
 	justReconnected := wasSilentRecently && !isSilent
 	peersWereFine := justReconnected && f.othersHaveSpareCPU()

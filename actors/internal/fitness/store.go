@@ -2,12 +2,12 @@ package fitness
 
 import "slices"
 
-// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. placed promises
-// that the board works again after 15 s (invariant I10 in ARCHITECTURE.md). The load balancer and the browsers have
-// the remaining time to react.
+// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. The board must
+// work again after 15 s (invariant I10 in ARCHITECTURE.md). The load balancer and the browsers have the remaining time
+// to react.
 const (
-	// storeSilentMs is how long the store may leave the probes unanswered before it counts as silent.
-	storeSilentMs = 2500
+	// storeTimeoutMs is how long the store may leave the probes unanswered before it counts as silent.
+	storeTimeoutMs = 2500
 	// StoreGraceMs is how long the store must fail for this node, while it works for a peer, before the node reacts.
 	// The node waits because nodes notice an outage of the whole store at different moments.
 	StoreGraceMs = 3000
@@ -15,7 +15,7 @@ const (
 	// an answer by chance, and releases up to 0.5.0 take longer to notice an outage.
 	longGraceMs = 15_000
 	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
-	outOfTouchMs = storeSilentMs + StoreGraceMs
+	outOfTouchMs = storeTimeoutMs + StoreGraceMs
 )
 
 // Findings are held for these periods after their cause has ended.
@@ -54,7 +54,7 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 	failsOnlyHereMs := j.failsOnlyHere.update(f.NowMs, f.storeFails() && f.anyPeerWithout(NoStore))
 	storeLost := failsOnlyHereMs >= graceBeforeStoreLostMs(f, last)
 
-	// RecordsLate protects privacy, so it never waits for the long grace.
+	// RecordsLate protects privacy, so it always comes after StoreGraceMs, even while StoreLost waits for longGraceMs.
 	peerHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
 	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerHasStore)
 	lacksSettingsMs := j.settingsWait.update(f)
@@ -82,11 +82,11 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 // graceBeforeStoreLostMs returns how long the store must fail only for this node before the node is StoreLost.
 func graceBeforeStoreLostMs(f *Facts, last Condition) int64 {
 	switch {
-	case last.HasAny(StoreLost): // a longer grace would now withdraw the fault
+	case last.HasAny(StoreLost): // the node has the fault already, and must not lose it through a longer grace
 		return StoreGraceMs
 	case last.HasAny(TimersLate): // the node lacks CPU time, so the store's answers may wait unread in its sockets
 		return longGraceMs
-	case slices.ContainsFunc(f.Peers, reportsQuickStore): // so the store is not overloaded
+	case slices.ContainsFunc(f.Peers, reportsQuickStore): // a quick peer shows that the store is not overloaded
 		return StoreGraceMs
 	}
 	return longGraceMs
@@ -119,7 +119,7 @@ func (f *Facts) hearsTooFewMembers() bool {
 	return present <= f.MissingMembers
 }
 
-func (f *Facts) storeIsSilent() bool { return f.StoreSilentMs > storeSilentMs }
+func (f *Facts) storeIsSilent() bool { return f.StoreSilentMs > storeTimeoutMs }
 
 func (f *Facts) storeFails() bool { return f.storeIsSilent() || f.WritesFail }
 
