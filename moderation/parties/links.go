@@ -57,11 +57,12 @@ func cellOf(tile board.Point, cellTiles int) cell {
 }
 
 // neighbourhood returns the cell itself and the eight cells around it.
-func (c cell) neighbourhood() [9]cell {
-	x, y := c.column, c.row
-	return [9]cell{
-		{x - 1, y - 1}, {x, y - 1}, {x + 1, y - 1},
-		{x - 1, y}, {x, y}, {x + 1, y},
-		{x - 1, y + 1}, {x, y + 1}, {x + 1, y + 1},
+func (c cell) neighbourhood() []cell {
+	cells := make([]cell, 0, 9)
+	for row := c.row - 1; row <= c.row+1; row++ {
+		for column := c.column - 1; column <= c.column+1; column++ {
+			cells = append(cells, cell{column: column, row: row})
+		}
 	}
+	return cells
 }
