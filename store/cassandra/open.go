@@ -58,7 +58,7 @@ const prepareTriesMax = 3
 // preparedAtOpen lists the statements that Open prepares: most of those that a running board uses.
 // The driver prepares any other statement on first use, with the faults that prepare describes.
 var preparedAtOpen = []string{
-	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardPageRead,
+	shardHeadRead, shardHeadCreate, shardHeadUpdate, shardRowWrite, shardRowRead, shardRowsRead, shardPageRead,
 	claimInsert, claimUpdate,
 	journalHeadRead, journalHeadCreate, journalHeadUpdate, journalRowWrite, journalPageRead,
 	blockInsert, blockMarkHasCommits, blockList, snapshotSlotList, snapshotRead, snapshotWrite,

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -172,6 +173,45 @@ func TestStatementsNameTheirKeyspace(t *testing.T) {
 	}
 	if err := it.Close(); err != nil || n < 15 {
 		t.Errorf("got %d statements, %v, want at least 15", n, err)
+	}
+}
+
+// TestOpenPreparesTheReadsOfRows: a statement that the driver prepares on first use may wait for a faulty host, and
+// that would hold up a player's sign-in.
+func TestOpenPreparesTheReadsOfRows(t *testing.T) {
+	cfg := freshSchema(t)
+	s := mustOpen(t, cfg)
+	session := rawSession(t, cfg)
+	preparedReads := func() (statements []string) {
+		it := session.Query("SELECT query_string FROM system.prepared_statements").WithContext(t.Context()).Iter()
+		for stmt := ""; it.Scan(&stmt); {
+			if strings.Contains(stmt, "FROM "+cfg.Keyspace+".shards") {
+				statements = append(statements, stmt)
+			}
+		}
+		if err := it.Close(); err != nil {
+			t.Fatal(err)
+		}
+		return statements
+	}
+	atOpen := preparedReads()
+
+	mustApply(t, s, shardCommit(1, 1, 1, store.Row{Key: "ada", Value: []byte("1")}))
+	_, errRow := s.ConfirmedRow(t.Context(), store.Shard(1), "ada")
+	_, errRows := s.ConfirmedRows(t.Context(), store.Shard(1), []string{"ada", "bob"})
+	if err := errors.Join(errRow, errRows); err != nil {
+		t.Fatal(err)
+	}
+	for range s.Rows(t.Context(), store.Shard(1), "") {
+	}
+
+	if len(atOpen) == 0 {
+		t.Fatal("Cassandra lists no prepared read of the table shards")
+	}
+	for _, stmt := range preparedReads() {
+		if !slices.Contains(atOpen, stmt) {
+			t.Errorf("Open did not prepare %q", stmt)
+		}
 	}
 }
 
