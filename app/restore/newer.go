@@ -162,6 +162,6 @@ func (n *newerBoards) completeTargetIn(
 	if err := keepProtections(ctx, st, n.boards, report, log); err != nil {
 		return err
 	}
-	// The commits of keepProtections may have cleared the target's mark, which would make a rehearsal send copies.
+	// The commits of keepProtections may have cleared the target's mark. A trial restore would then send copies.
 	return st.SetUnchanged(ctx, targetStaysMarked)
 }

@@ -15,9 +15,9 @@
 //     and the replaced board.
 //   - To keep a protection is to copy it from a newer board to the target.
 //   - A plan is a change of the settings that is scheduled for a later time (board.PlannedChange).
-//   - A rehearsal is a restore that only tests the backup. It must leave the real board's copies alone.
-//   - The unchanged mark says that no person has changed a board since its restore, so the restore may be a rehearsal.
-//     A marked board sends nothing to the bucket, until a person's first change clears the mark.
+//   - A trial restore only tests the backup. It must leave the real board's copies alone.
+//   - The unchanged mark says that no person has changed a board since its restore, so that may have been a trial
+//     restore. A marked board sends nothing to the bucket, until a person's first change clears the mark.
 //
 // These terms come from other packages:
 //   - A job changes many tiles. A clear empties an area, a stamp paints a picture, a rollback reverts selected
@@ -97,7 +97,7 @@ type Result struct {
 //
 // If Request.From downloads the backup from the bucket, the download marks the target as unchanged
 // (see pebble.Store.Unchanged). The target loses the mark, and so sends copies at once, in two cases:
-//   - The data directory has sent copies before, so this restore is no rehearsal. DataDir.Stage clears the mark.
+//   - The data directory has sent copies before, so this is no trial restore. DataDir.Stage clears the mark.
 //   - The restore reads a replaced board without the mark. That board may have protections that the bucket lacks.
 //     completeTargetIn clears the mark.
 func IntoDataDir(ctx context.Context, req Request) (r Result, err error) {

@@ -18,7 +18,7 @@ const (
 )
 
 // UnchangedMark is a row that tells all nodes that no person has changed a board since IntoStore restored it.
-// While the mark is set, the restore may be a rehearsal, so the nodes send nothing to the bucket.
+// While the mark is set, this may be a trial restore, so the nodes send nothing to the bucket.
 // IntoDataDir does not use this row, because a data directory's store keeps the mark itself (pebble.Store.Unchanged).
 type UnchangedMark struct {
 	store     store.Store

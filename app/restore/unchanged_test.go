@@ -49,7 +49,8 @@ func TestTheFirstChangeClearsTheMarkForAllNodes(t *testing.T) {
 	must(t, jobsNode.ClearBefore(ctx, &store.Commit{Partition: store.Settings()}))
 }
 
-// An operator repeats a rehearsal in the same directory. Only a replaced board with changes makes the restore real.
+// An operator repeats a trial restore in the same directory.
+// Only a replaced board with changes makes the restore real.
 func TestARestoreOverARehearsalIsARehearsal(t *testing.T) {
 	for _, want := range []bool{true, false} {
 		st, result := restoreOver(t,

@@ -89,7 +89,7 @@ func TestRehearsalBesideABusyBoard(t *testing.T) {
 	}
 }
 
-// The old flags no longer match the stored settings, so the rehearsal stores them again. That is no change either.
+// The old flags no longer match the stored settings, so the trial restore stores them again. That is no change either.
 func TestRehearsalWithFlagsThatAreStored(t *testing.T) {
 	folder, dir := filepath.Join(t.TempDir(), "copy"), filepath.Join(t.TempDir(), "data")
 	live := serve(t, backedUpFlags(folder)...)
@@ -101,7 +101,7 @@ func TestRehearsalWithFlagsThatAreStored(t *testing.T) {
 	if !spare.awaitGreenBackup().Waiting || !spare.settings("get").Private {
 		t.Error("want a private board that sends nothing")
 	}
-	wantLacks(t, spare.mustCtl("status").stdout, "Unless this is a rehearsal")
+	wantLacks(t, spare.mustCtl("status").stdout, "Unless this is a trial restore")
 	spare.settings("set", "--title=Real")
 	if spare.awaitGreenBackup().Waiting {
 		t.Error("the board still sends nothing after a change")

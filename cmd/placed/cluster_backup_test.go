@@ -93,7 +93,7 @@ func TestClusterBackup(t *testing.T) {
 		if s.ctlJSON(&events, "event", "list"); len(events) != 1 || !events[0].Hidden {
 			t.Errorf("got %+v, want one hidden event", events)
 		}
-		s.awaitStatus("nobody has changed this board since its restore") // so far, this could be a rehearsal
+		s.awaitStatus("nobody has changed this board since its restore") // so far, this could be a trial restore
 		place(t, s.as(carol), client.PostRequest{X: 5, Y: 5, Colour: 5})
 		s.deleteOldBoard(folder)
 		s.stop() // a start lists the bucket at once

@@ -64,27 +64,27 @@ func TestARehearsalDoesNotBlockAStoppedBoard(t *testing.T) {
 	keyspace, withDir := copyIntoKeyspace(t, live)
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
 
-	rehearsal := serve(t, append(withDir, "--private=false")...)
-	rehearsal.verify()
-	rehearsal.stop()
+	trial := serve(t, append(withDir, "--private=false")...)
+	trial.verify()
+	trial.stop()
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
 
 	noBackup := append(withDir, "--backup-to=none")
-	rehearsal = serve(t, noBackup...)
-	rehearsal.paint("Tester", 1, 5)
-	rehearsal.settings("set", "--title", "Rehearsal")
-	rehearsal.mustCtl("ban", "Ann")
-	rehearsal.stop()
+	trial = serve(t, noBackup...)
+	trial.paint("Tester", 1, 5)
+	trial.settings("set", "--title", "Trial")
+	trial.mustCtl("ban", "Ann")
+	trial.stop()
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
 }
 
 func TestARehearsalLeavesNoMarkOnARunningBoard(t *testing.T) {
 	live := boardOfAnn(t)
 	_, withDir := copyIntoKeyspace(t, live, "--admin", live.admin)
-	rehearsal := serve(t, withDir...)
+	trial := serve(t, withDir...)
 	live.stop()
-	rehearsal.mustCtl("ban", "Ann")
-	rehearsal.stop()
+	trial.mustCtl("ban", "Ann")
+	trial.stop()
 	if _, err := os.Stat(markIn(live.dir)); err == nil {
 		t.Error("the live board has a mark")
 	}

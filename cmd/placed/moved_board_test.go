@@ -71,7 +71,7 @@ func wantServedWithWarning(t *testing.T, dir, otherStore string) {
 	wantContains(t, r.stderr, mayBeOld, otherStore)
 }
 
-// 0.6.0 wrote an empty mark, after a rehearsal as well as after a move.
+// 0.6.0 wrote an empty mark, after a trial move as well as after a move.
 func TestAnEmptyMarkWarnsUntilItIsDeleted(t *testing.T) {
 	s := serve(t, "--width=20", "--height=20")
 	wantLacks(t, s.mustCtl("status").stdout+s.stderr.String(), mayBeOld)
@@ -102,9 +102,9 @@ func beginMove(t *testing.T) (move datadir.Move, archive string) {
 func TestAFinalMarkStopsTheServiceUntilItIsDeleted(t *testing.T) {
 	move, _ := beginMove(t)
 	move.Finish()
-	rehearsal := move
-	rehearsal.Flags = "--cassandra-keyspace spare"
-	rehearsal.Begin()
+	trial := move
+	trial.Flags = "--cassandra-keyspace spare"
+	trial.Begin()
 	wantExit(t, tryToServe(t, move.Dir), 2, move.Flags, "To move it back", markIn(move.Dir))
 	t.Setenv(notifyVariable, filepath.Join(t.TempDir(), "notify"))
 	wantExit(t, tryToServe(t, move.Dir), exitWrongSetting, move.Flags)
@@ -115,7 +115,7 @@ func TestAFinalMarkStopsTheServiceUntilItIsDeleted(t *testing.T) {
 	wantLacks(t, serve(t, "--data-dir", move.Dir).mustCtl("status").stdout, mayBeOld)
 }
 
-// The live board has run since the rehearsal began, and happens to be stopped at the rehearsal's first change.
+// The live board has run since the trial move began, and happens to be stopped at that move's first change.
 func TestAMoveIsNotFinalIfTheBoardWasServedMeanwhile(t *testing.T) {
 	move, _ := beginMove(t)
 	serve(t, "--data-dir", move.Dir).stop()

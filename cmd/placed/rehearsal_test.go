@@ -9,7 +9,8 @@ import (
 	"github.com/placed-board/placed/internal/testkit/model"
 )
 
-// The copy has a removal, but not yet its ban and its rollback. A rehearsal finishes the removal, and sends nothing.
+// The copy has a removal, but not yet its ban and its rollback.
+// A trial restore finishes the removal, and sends nothing.
 func TestRehearsalFinishesARemoval(t *testing.T) {
 	captcha := startModelCaptcha(t)
 	inVirtualTime(t, func(t *testing.T) {

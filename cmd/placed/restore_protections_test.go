@@ -103,7 +103,7 @@ func TestAnEarlierCopyKeepsNewerProtections(t *testing.T) {
 	s := serve(t, backedUpFlags(folder)...)
 	s.wantProtections(true, true)
 	if !s.awaitGreenBackup().Waiting {
-		t.Error("the kept protections have turned a rehearsal into a takeover")
+		t.Error("the kept protections have turned a trial restore into a takeover")
 	}
 	s.stop()
 

@@ -1,6 +1,6 @@
 // Package upkeep marks the work that a node does by itself, such as finishing a removal or deleting what has expired.
 //
-// A restored board sends nothing to its backup until a person changes the board, because the restore may be a rehearsal
+// A restored board sends nothing to its backup until a person changes the board, because this may be a trial restore
 // (ADR 0040). So each commit says whether it is only upkeep (store.Commit.Upkeep).
 // Services learn that from the context.
 package upkeep

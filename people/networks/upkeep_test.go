@@ -26,7 +26,7 @@ func (w *watchedStore) Commit(ctx context.Context, c *store.Commit) (store.Resul
 	return w.Store.Commit(ctx, c)
 }
 
-// If the end of a closure counted as a change, a rehearsed restore would begin to send copies by itself.
+// If the end of a closure counted as a change, a trial restore would begin to send copies by itself.
 func TestOnlyClosingChangesTheBoard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := &watchedStore{Store: mem.New()}

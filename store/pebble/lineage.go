@@ -74,7 +74,7 @@ func (s *Store) EndRuns(ctx context.Context) error {
 // History is what a board passes on to the board that replaces it.
 type History struct {
 	Lineage []Ancestor
-	HasSent bool // its data directory has sent copies, so it is not that of a rehearsal
+	HasSent bool // its data directory has sent copies, so this is no trial restore
 }
 
 // History returns the board's history in the continuous backup.

@@ -54,7 +54,7 @@ func (w *world) deleteBoard(id string) error {
 	return Delete(w.t.Context(), w, DeleteOptions{Board: id, Confirm: func(Board, int) error { return nil }})
 }
 
-// An operator rehearses a restore twice, with the old flags. That must leave no trace.
+// An operator runs a trial restore twice, with the old flags. That must leave no trace.
 func TestRehearsalSendsNothing(t *testing.T) {
 	w := newWorld(t)
 	live := w.start(w.newDir())
@@ -80,7 +80,8 @@ func TestRehearsalSendsNothing(t *testing.T) {
 	w.wantRestored(RestoreOptions{}, 3, 3)
 }
 
-// A forgotten rehearsal never takes over. A real board keeps erased names in the bucket while it waits, so it warns.
+// A forgotten trial restore never takes over.
+// A real board keeps erased names in the bucket while it waits, so it warns.
 func TestALongWaitWarnsAndSendsNothing(t *testing.T) {
 	w := newWorld(t)
 	w.start(w.newDir()).copied()

@@ -37,7 +37,7 @@
 //
 //   - A check lists the bucket, to see whether the newest copy is whole.
 //   - To read an object back is to download it and verify its checksum.
-//   - A board is unchanged if it was restored, and no person has changed it since. Its restore may be a rehearsal: a
+//   - A board is unchanged if it was restored, and no person has changed it since. That may be a trial restore: a
 //     test of the backup, while the real server still runs.
 //   - A held board sends nothing to the bucket. hold.go explains why unchanged boards and empty boards are held.
 //

@@ -12,8 +12,9 @@ import (
 
 // This file decides whether a sender begins a run, or is held: a held sender writes nothing to the bucket.
 //
-// Operators rehearse restores on spare machines, and a node cannot tell a rehearsal from a real restore. A rehearsal
-// that sent copies would compete with the real server's backup. So would a new server that starts before its restore.
+// Operators run trial restores on spare machines, and a node cannot tell a trial restore from a real one. A trial
+// restore that sent copies would compete with the real server's backup. So would a new server that starts before its
+// restore.
 // A sender is therefore held until a person changes its board, as long as the bucket has a backup to protect.
 
 // unchangedWarnAfter is how long a restored board is held before Status.NeedsChange warns the operator.
@@ -26,7 +27,7 @@ type holdReason int
 const (
 	notHeld       holdReason = iota
 	heldEmpty                // the board is new and empty, and the bucket has copies of another board
-	heldUnchanged            // the board is unchanged since its restore, which may be a rehearsal
+	heldUnchanged            // the board is unchanged since its restore, which may be a trial restore
 )
 
 // ErrEmptyBoard is the status of a server that has started before its board was restored.

@@ -27,7 +27,7 @@ type findings struct {
 	damage       error             // why the newest copy cannot be restored, or nil
 	future       string            // the name of a base that is ahead of the clock, or ""
 	isSuperseded bool              // another run continues this board's run, so a restore would choose that other run
-	isHeld       bool              // the board may be a rehearsed restore, and must send nothing (see mustHold)
+	isHeld       bool              // the board may be a trial restore, and must send nothing (see mustHold)
 	hasOtherKeys bool              // the newest copy's keys differ from this node's keys
 	lineage      []pebble.Ancestor // for the next copy's manifest; empty unless release 0.6.0 began the run
 	others       []Board           // the other boards in the bucket

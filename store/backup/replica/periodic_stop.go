@@ -28,7 +28,7 @@ var (
 	errWrongClock = errors.New("this node's clock is wrong, so it sends no copy")
 	// A held board may have bans and erasures that its restore has read from the old keyspace, and that no copy has.
 	errHeldAtStop = errors.New("nobody has changed this board since its restore, so it has sent no copy. " +
-		"If this was a rehearsal, you can ignore this error")
+		"If this was a trial restore, you can ignore this error")
 )
 
 // AnotherNodeRuns reports whether the roster shows the heartbeat of another node. In doubt, it returns false.

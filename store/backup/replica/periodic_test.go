@@ -206,7 +206,7 @@ func TestPeriodicLeavesAnotherBoardAlone(t *testing.T) {
 	s.wantRestored(RestoreOptions{Board: n.Status().Board}, 1, 1)
 }
 
-// The board goes to a new keyspace, to the embedded store, and back. Each step may be a rehearsal while the real board
+// The board goes to a new keyspace, to the embedded store, and back. Each step may be a trial while the real board
 // is stopped. So the earlier board stays, and a restore asks, until the operator deletes one board.
 func TestPeriodicRestoredBoardReplacesNoOther(t *testing.T) {
 	s, n := newCluster(t)
@@ -267,7 +267,7 @@ func (n *clusterNode) rewriteAsReleased(lineage ...pebble.Ancestor) {
 	n.must(err)
 }
 
-// A rehearsal must not take over the backup of a stopped cluster. A real restore sends from its first change on.
+// A trial restore must not take over the backup of a stopped cluster. A real restore sends from its first change on.
 func TestPeriodicWaitsForTheFirstChange(t *testing.T) {
 	for name, endWait := range map[string]func(*server, *clusterNode){
 		"a change": func(s *server, _ *clusterNode) { s.commit() },
@@ -338,7 +338,7 @@ func TestPeriodicWaitsOnlyBesideAWholeCopyOfItsBoard(t *testing.T) {
 	}
 }
 
-// A rehearsal with release 0.6.0, on which somebody paints, must not hide the cluster that still runs.
+// A trial restore with release 0.6.0, on which somebody paints, must not hide the cluster that still runs.
 func TestPeriodicNoticesARehearsal(t *testing.T) {
 	s, n := newCluster(t)
 	s.advance(time.Minute)
@@ -351,7 +351,7 @@ func TestPeriodicNoticesARehearsal(t *testing.T) {
 	n.workAfter(time.Minute)
 	others := n.Status().Others
 	if len(others) != 1 {
-		t.Fatalf("got %+v, want the rehearsal", others)
+		t.Fatalf("got %+v, want the trial restore", others)
 	}
 	confirm := func(Board, int) error { return nil }
 	s.must(Delete(t.Context(), s.world, DeleteOptions{Board: others[0].ID, Confirm: confirm}))

@@ -94,7 +94,7 @@ func restoreInto(ctx context.Context, b bucket.Bucket, opts RestoreOptions, to t
 }
 
 // restoredLineage returns the lineage for a store that is restored from a branch.
-// No store continues a cluster's run, because the restore may be a rehearsal (ADR 0046). The lineage then only names
+// No store continues a cluster's run, because this may be a trial restore (ADR 0046). The lineage then only names
 // that run, so that the store's Sender is held.
 func (c *catalog) restoredLineage(b *branch) []pebble.Ancestor {
 	if isPeriodic(b.tip.id) {

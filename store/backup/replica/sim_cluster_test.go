@@ -63,7 +63,7 @@ func playCluster(w *simWorld) {
 		c.pass(pick(w, 0, time.Second, 10*time.Second, 10*time.Second, 80*time.Second, 3*time.Minute))
 	}
 	c.stopAll()
-	c.rehearse()
+	c.runTrialRestore()
 }
 
 func (c *simCluster) change(kind string) {
@@ -211,8 +211,8 @@ func (c *simCluster) stopAll() {
 	}
 }
 
-// rehearse runs a restored and changed board on the bucket of the stopped cluster.
-func (c *simCluster) rehearse() {
+// runTrialRestore runs a restored and changed board on the bucket of the stopped cluster.
+func (c *simCluster) runTrialRestore() {
 	time.Sleep(time.Second)
 	spare := newSimKeyspace(2, time.Second)
 	n := c.startNode("spare", spare, time.Now())
@@ -221,7 +221,7 @@ func (c *simCluster) rehearse() {
 	c.must(n.stop())
 	_, err := restoreInto(c.t.Context(), c.bucket, RestoreOptions{}, &simTarget{files: map[string][]byte{}})
 	if _, asks := errors.AsType[*ChoiceError](err); !asks {
-		c.violate("others", "after a rehearsal, a restore does not ask for the board: %v", err)
+		c.violate("others", "after a trial restore, a restore does not ask for the board: %v", err)
 	}
 }
 

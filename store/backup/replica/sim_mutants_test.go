@@ -75,7 +75,7 @@ var mutants = map[string][]testmutant.Patch{
 		"periodic_check.go", "found := state.findings", "OLD; if MUTANT { state.changes = changes{} }",
 	}},
 	"time: a cluster's copy has the time of its start": {{"object.go", "!isPeriodic(o.run)", "OLD || MUTANT"}},
-	"others: a rehearsal continues a stopped cluster": {{
+	"others: a trial restore continues a stopped cluster": {{
 		"periodic_check.go", "own := c.run(p.run)",
 		"OLD; if MUTANT && len(branches) == 1 { result.lineage = c.successorLineage(branches[0]) }",
 	}},

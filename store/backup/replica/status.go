@@ -16,7 +16,7 @@ type Status struct {
 	Behind        time.Duration
 	Overdue       bool // Checked is more than checkValidFor ago
 	HeldUnchanged bool // the board is unchanged since its restore, so nothing is sent
-	// NeedsChange asks the operator to end the hold by changing the board, unless the restore is a rehearsal.
+	// NeedsChange asks the operator to end the hold by changing the board, unless this is a trial restore.
 	// A held board gets no new copies, and its old copies do not expire.
 	NeedsChange bool
 

@@ -11,11 +11,12 @@ import (
 	"github.com/placed-board/placed/store/pebble"
 )
 
-// Move marks an embedded board whose data directory is used with another store. A move and a rehearsal begin alike,
-// so the mark has two stages: after Begin, a node warns about the embedded board, and after Finish, it refuses it.
+// Move marks an embedded board whose data directory is used with another store. A real move and a trial move
+// begin alike, so the mark has two stages. After Begin, a node warns about the embedded board. After Finish, a node
+// refuses to serve that board.
 //
-// A Move leaves a board alone that is in use, as during a rehearsal, or by an owner that shares Dir with its edge.
-// Its methods log their failures.
+// A Move does not mark a board that is in use. That happens during a trial move, and when an edge shares Dir with its
+// owner. Its methods log their failures.
 type Move struct {
 	Dir   string
 	Flags string // with which placed serves the other store

@@ -23,7 +23,7 @@ const movedFile = "MOVED"
 // mark is the content of movedFile. An empty file is the zero mark. Release 0.6.0 and a full disk leave such a file.
 type mark struct {
 	Flags string `json:"flags"` // with which placed serves the other store; "" if unknown
-	// Final says that a person has changed the board in Cassandra. Otherwise the move may have been a rehearsal.
+	// Final says that a person has changed the board in Cassandra. Otherwise this may have been a trial move.
 	Final bool `json:"final"`
 	// Served says that a node has since served the embedded board, so backups of that board must work.
 	Served bool `json:"served"`
@@ -86,7 +86,7 @@ func MovedWarning(dir string) string {
 	}
 	return fmt.Sprintf("this board may be an old copy: its data directory has also been used %s. "+
 		"If the board has moved there, stop serving this copy, which lacks all later tiles, bans and erasures. "+
-		"If this is the current board, as after a rehearsal, delete %s", m.otherUse(), movedPath(dir))
+		"If this is the current board, as after a trial move, delete %s", m.otherUse(), movedPath(dir))
 }
 
 // MarkServed records that a node serves the embedded board in spite of its mark, if it has one. It logs a failure.
@@ -114,6 +114,6 @@ func CheckCurrent(dir, flags string, stderr io.Writer) error {
 		return nil
 	}
 	return fmt.Errorf("the embedded board in %s is old: the directory has since been used %s. "+
-		"For the current board, add %s. To read the old one anyway, as after a rehearsal, delete %s",
+		"For the current board, add %s. To read the old one anyway, as after a trial move, delete %s",
 		dir, m.otherUse(), flags, movedPath(dir))
 }

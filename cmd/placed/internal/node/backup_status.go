@@ -20,7 +20,7 @@ const noBackupWarning = "this board has no continuous backup: if its disk is los
 	"Set --backup-to (PLACED_BACKUP_TO) to a bucket, or to a folder on another disk"
 
 const unchangedWarning = "nobody has changed this board since its restore, so it sends nothing to the backup, " +
-	"and deletes no old copies. Unless this is a rehearsal, place a tile or change a setting"
+	"and deletes no old copies. Unless this is a trial restore, place a tile or change a setting"
 
 const urgentLateWarning = "the cluster's backup still lacks the closing, a ban or another urgent change. " +
 	"Keep the keyspace until a new copy arrives, or save the board with placed backup"

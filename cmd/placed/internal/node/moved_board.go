@@ -53,7 +53,7 @@ func (n *Node) watchMove(ctx context.Context, move datadir.Move) error {
 		return nil
 	}
 	if n.config.Continuous.Declined && len(n.config.Cluster.Join) == 0 {
-		return nil // the manual gives these flags to a rehearsal, which must never block the real board
+		return nil // the manual gives these flags to a trial move, which must never block the real board
 	}
 	meta, err := n.store.Meta(ctx)
 	if err != nil {

@@ -90,7 +90,7 @@ func Start(ctx context.Context, config Config, deps Deps, state *State) (*Node, 
 	return n, nil
 }
 
-// asUpkeep marks a step that stores a flag. A rehearsed restore starts with the old flags, so they count as no change.
+// asUpkeep marks a step that stores a flag. A trial restore starts with the old flags, so they count as no change.
 func asUpkeep(step func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error { return step(upkeep.Mark(ctx)) }
 }

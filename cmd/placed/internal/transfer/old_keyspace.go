@@ -17,9 +17,9 @@ var errOldKeyspaceAway = errors.New("the restore has stopped, because it cannot 
 
 // oldKeyspace finds the keyspace that a restore replaces, for its protections.
 //
-// That is the one with the epoch of the backup's newest copy. Another keyspace of the board may be a rehearsal or
-// another event, whose roles and unbans must not reach this board. It may also be the real board, if a rehearsal has
-// sent the newest copy. So the restore names it, but does not read it.
+// That is the one with the epoch of the backup's newest copy. Another keyspace of the board may be a trial restore or
+// another event, whose roles and unbans must not reach this board. It may also be the real board, if a trial restore
+// has sent the newest copy. So the restore names it, but does not read it.
 type oldKeyspace struct {
 	flags  storeFlags
 	target *cassandra.Store
@@ -103,6 +103,6 @@ func (k *oldKeyspace) describe(report *restore.Report) string {
 			"Keep that keyspace until you have dealt with the warning below.", k.name)
 	}
 	return fmt.Sprintf("The restore has read the newest protections from the old keyspace %s. "+
-		"Drop that keyspace when you no longer need it, unless this is a rehearsal. "+
+		"Drop that keyspace when you no longer need it, unless this is a trial restore. "+
 		"After dropping it, run on every Cassandra node: nodetool clearsnapshot --all -- %[1]s", k.name)
 }

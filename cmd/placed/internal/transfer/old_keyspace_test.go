@@ -95,15 +95,15 @@ func TestUnreachableKeyspaceStopsTheRestoreOnlyIfItMayBeTheOldOne(t *testing.T) 
 	}
 }
 
-// A rehearsal has sent the newest copy, so only the warning leads to the protections in the real keyspace.
+// A trial restore has sent the newest copy, so only the warning leads to the protections in the real keyspace.
 func TestRestoreNamesEveryKeyspaceOfTheBoard(t *testing.T) {
 	old := oldKeyspace{from: &source{}}
 	name := old.choose([]cassandra.OtherBoard{
 		{Keyspace: "real", Epoch: 1, CreatedAtMs: 7},
-		{Keyspace: "rehearsal", Epoch: 2, CreatedAtMs: 7},
+		{Keyspace: "trial", Epoch: 2, CreatedAtMs: 7},
 		{Keyspace: "unrelated", Epoch: 3, CreatedAtMs: 8},
 	}, backup.Manifest{Epoch: "0000000000000002"}, 7)
-	if got := old.from.unread; name != "rehearsal" || len(got) != 1 || !strings.Contains(got[0], "Keyspace real") {
+	if got := old.from.unread; name != "trial" || len(got) != 1 || !strings.Contains(got[0], "Keyspace real") {
 		t.Errorf("got %s and the warnings %q", name, got)
 	}
 }

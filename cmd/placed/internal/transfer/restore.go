@@ -98,7 +98,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	}
 	c.printReport(s.Out, &result, from)
 	fmt.Fprintln(s.Out, "The nodes continue an existing backup only after the board's first change. "+
-		"Unless this is a rehearsal, place a tile or change a setting once they run. "+
+		"Unless this is a trial restore, place a tile or change a setting once they run. "+
 		"An existing backup then has two boards, until you delete the old one with placed delete-backup.")
 	return c.restoreKeys(ctx, s, st, from.keys, "")
 }
