@@ -22,8 +22,8 @@ const (
 	Repeated Reason = "repeated" // an earlier row has the same person
 	Empty    Reason = "empty"    // the row has nothing in the chosen columns
 	Address  Reason = "address"  // a mail address without a name
-	Row      Reason = "row"      // several cells, or a name with a date
-	Invalid  Reason = "invalid"  // nobody may have this name
+	Row      Reason = "row"      // several cells, or a name with a date or a phone number
+	Invalid  Reason = "invalid"  // the name is not allowed, or is damaged
 )
 
 // What the host must change.
@@ -44,134 +44,190 @@ type Entry struct {
 	fault   error      // what the host must change, for Address, Row and Invalid
 }
 
-// Entries returns at least one entry for each row, column by column. It returns none if no column is chosen, and an
-// error if there are more names than the list may have lines.
+// Entries returns at least one entry for each row. The entries of the leftmost name source come first.
+// It returns none if no column is chosen, and an error if the list has more names than the limit of Read.
+// A plain list ignores the choice of columns.
 func (l *List) Entries(columns []pasted.Column) ([]Entry, error) {
 	if !l.isTable {
 		columns = l.columns
 	}
-	groups := groupsOf(columns)
+	sources := nameSources(columns)
+	if len(sources) == 0 {
+		return nil, nil
+	}
+	if l.countNames(sources) > l.namesMax {
+		return nil, fmt.Errorf("the list has more than %d names: shorten it", l.namesMax)
+	}
+
+	bySource := make([][]Entry, len(sources))
+	repeats := repeatFinder{seen: map[person]bool{}}
+	for i, r := range l.rows {
+		if i > l.headingRow && l.hasHeadingsAt(i) {
+			repeats.isInOtherTable = !slices.Equal(r.cells, l.rows[l.headingRow].cells)
+		}
+		if reason := l.reasonForRow(i, sources); reason != "" {
+			bySource[0] = append(bySource[0], l.leftOutRow(r, reason))
+			continue
+		}
+		mailAddress := addressIn(strings.Join(r.cells, " "))
+		for s, source := range sources {
+			text := r.textIn(source)
+			if text == "" {
+				continue
+			}
+			entry := l.entryOf(r, text)
+			if i == 0 && entry.LeftOut == "" && titleOrName.MatchString(text) {
+				entry.LeftOut = Title
+			}
+			isRepeat := repeats.add(person{name: entry.Name, mailAddress: mailAddress})
+			if entry.LeftOut == "" && isRepeat {
+				entry.LeftOut = Repeated
+			}
+			bySource[s] = append(bySource[s], entry)
+		}
+	}
+	return slices.Concat(bySource...), nil
+}
+
+// countNames returns how many texts the sources have in all rows, including those that will be left out.
+func (l *List) countNames(sources []nameSource) int {
 	count := 0
 	for _, r := range l.rows {
-		for _, group := range groups {
-			if r.textIn(group) != "" {
+		for _, source := range sources {
+			if r.textIn(source) != "" {
 				count++
 			}
 		}
 	}
-	if count > l.limit {
-		return nil, fmt.Errorf("the list has more than %d names: shorten it", l.limit)
-	}
-	if len(groups) == 0 {
-		return nil, nil
-	}
-	byGroup := make([][]Entry, len(groups))
-	seen := map[[2]string]bool{} // by name and address
-	inOtherTable := false
-	for i, r := range l.rows {
-		if reason := l.reasonForRow(i, groups); reason != "" {
-			byGroup[0] = append(byGroup[0], l.leftOutRow(r, reason))
-			if i > l.heading && l.isHeadingAt(i) {
-				inOtherTable = !slices.Equal(r.cells, l.rows[l.heading].cells)
-			}
-			continue
-		}
-		mail := addressIn(strings.Join(r.cells, " "))
-		for g, group := range groups {
-			if r.textIn(group) == "" {
-				continue
-			}
-			entry := l.entryOf(r, r.textIn(group))
-			if i == 0 && entry.LeftOut == "" && vagueHeading.MatchString(entry.Text) {
-				entry.LeftOut = Title
-			}
-			// Two guests may share a name, but not an address too. An attendance report lists everybody twice.
-			person := [2]string{string(entry.Name), mail}
-			if entry.LeftOut == "" && seen[person] && (mail != "" || inOtherTable) {
-				entry.LeftOut = Repeated
-			}
-			seen[person] = true
-			byGroup[g] = append(byGroup[g], entry)
-		}
-	}
-	return slices.Concat(byGroup...), nil
+	return count
 }
 
-// textIn joins the cells of some columns.
-func (r row) textIn(columns []int) string {
+// textIn joins the row's cells in the columns of a source.
+func (r row) textIn(source nameSource) string {
 	var cells []string
-	for _, column := range columns {
+	for _, column := range source {
 		cells = append(cells, r.cell(column))
 	}
 	return strings.TrimSpace(strings.Join(cells, " "))
 }
 
-// isHeadingAt reports whether a table's row has headings. They may be repeated, or begin another table.
-func (l *List) isHeadingAt(i int) bool {
-	if !l.isTable || !l.HasHeading() || i >= len(l.rows) || len(l.rows[i].cells) < 2 {
+// person is what tells the guests of a list apart.
+type person struct {
+	name        board.Name
+	mailAddress string // "" if the row has none
+}
+
+// repeatFinder finds the rows that list a guest again.
+type repeatFinder struct {
+	seen map[person]bool
+	// isInOtherTable is set below a row with other headings than the first table's.
+	// A meeting's attendance report, for example, lists everybody again in its second table.
+	isInOtherTable bool
+}
+
+// add notes a person, and reports whether an earlier row had the same guest.
+// Two guests may share a name, so within one table the name alone does not make a repeat.
+func (f *repeatFinder) add(p person) (isRepeat bool) {
+	wasSeen := f.seen[p]
+	f.seen[p] = true
+	return wasSeen && (p.mailAddress != "" || f.isInOtherTable)
+}
+
+// hasHeadingsAt reports whether row i of a table has headings with the same name sources as the table's own headings.
+// Such a row repeats the headings, or begins another table.
+func (l *List) hasHeadingsAt(i int) bool {
+	if !l.isTable || !l.HasHeading() {
+		return false
+	}
+	if i >= len(l.rows) || len(l.rows[i].cells) < 2 {
 		return false
 	}
 	columns := nameColumns(l.rows[i].cells)
-	return columns != nil && slices.EqualFunc(groupsOf(columns), groupsOf(l.columns), slices.Equal)
+	return columns != nil && slices.EqualFunc(nameSources(columns), nameSources(l.columns), slices.Equal)
 }
 
-// reasonForRow returns why a whole row is left out, or "".
-func (l *List) reasonForRow(i int, groups [][]int) Reason {
-	r := l.rows[i]
-	switch {
-	case i <= l.heading:
+// hasTableTitleAt reports whether row i is the title of another table: one cell, between a blank line and headings.
+func (l *List) hasTableTitleAt(i int) bool {
+	if len(l.rows[i].cells) != 1 || !l.hasHeadingsAt(i+1) {
+		return false
+	}
+	followsBlankLine := l.rows[i].line > l.rows[i-1].line+1
+	return followsBlankLine
+}
+
+// reasonForRow returns why all of row i is left out, or "".
+func (l *List) reasonForRow(i int, sources []nameSource) Reason {
+	if i <= l.headingRow {
 		return Heading
-	case !l.isTable:
+	}
+	if !l.isTable {
 		return ""
-	case l.isHeadingAt(i), summaryRow.MatchString(strings.Join(filled(r.cells), " ")):
+	}
+	r := l.rows[i]
+	isSummary := summaryRow.MatchString(strings.Join(nonEmpty(r.cells), " "))
+	if isSummary || l.hasHeadingsAt(i) || l.hasTableTitleAt(i) {
 		return Heading
-	case len(r.cells) == 1 && l.isHeadingAt(i+1) && r.line > l.rows[i-1].line+1: // the title of the next table
-		return Heading
-	case !slices.ContainsFunc(groups, func(group []int) bool { return r.textIn(group) != "" }):
+	}
+	hasName := slices.ContainsFunc(sources, func(source nameSource) bool { return r.textIn(source) != "" })
+	if !hasName {
 		return Empty
 	}
 	return ""
 }
 
-// leftOutRow offers a name only for a line above a plain list's heading, because that may be a guest after all.
+// leftOutRow returns the entry for a row that is left out as a whole.
+// The entry has a Name only for a line above a plain list's heading, because that line may be a guest after all.
 func (l *List) leftOutRow(r row, reason Reason) Entry {
-	entry := Entry{Line: r.line, Text: strings.Join(filled(r.cells), " · "), LeftOut: reason}
+	entry := Entry{Line: r.line, Text: strings.Join(nonEmpty(r.cells), " · "), LeftOut: reason}
 	if !l.isTable && !isHeadingRow(r.cells) {
 		entry.Name = l.entryOf(r, r.cells[0]).Name
 	}
 	return entry
 }
 
-// entryOf makes a name of an item, or of the chosen cells of a row.
+// entryOf returns the entry for a text that should be a name: an item, or the cells of one name source.
 func (l *List) entryOf(r row, text string) Entry {
 	entry := Entry{Line: r.line, Marker: r.marker, Text: text}
-	refuse := func(reason Reason, fault error) Entry {
-		entry.LeftOut, entry.fault = reason, fault
+	name := withoutAddresses(normaliseText(text))
+	// Below a heading such as "Name", the text is known to be one cell, and is unlikely to be a title.
+	isBelowHeading := l.isTable && l.HasHeading()
+	entry.LeftOut, entry.fault = findFault(name, isBelowHeading)
+	if entry.fault != nil {
 		return entry
 	}
-	// Invisible characters and other spaces must not hide an address or a date.
-	name := withoutAddresses(strings.Join(strings.FieldsFunc(names.Visible(text), isSpace), " "))
-	isChosenByHeading := l.isTable && l.HasHeading()
+
+	var err error
+	entry.Name, err = names.Choose(strings.Join(strings.Fields(name), " "))
+	mayBeTitle := !isBelowHeading || len(r.cells) == 1
 	switch {
-	case name == "":
-		return refuse(Address, errAddress)
-	case date.MatchString(name), !isChosenByHeading && cellBoundary.MatchString(name):
-		return refuse(Row, errRow)
-	case strings.ContainsRune(name, '\ufffd'):
-		return refuse(Invalid, errLostLetters)
-	case strings.HasPrefix(name, `"`) && strings.Count(name, `"`) == 1:
-		return refuse(Invalid, errOpenQuote)
-	}
-	chosen, err := names.Choose(strings.Join(strings.Fields(name), " "))
-	entry.Name = chosen
-	switch {
-	case isTitle(name) && (!isChosenByHeading || len(r.cells) == 1):
+	case mayBeTitle && isTitle(name):
 		entry.LeftOut = Title
 	case err != nil:
-		return refuse(Invalid, err)
+		entry.LeftOut, entry.fault = Invalid, err
 	}
 	return entry
 }
 
-// isSpace leaves out the tab, which separates cells.
-func isSpace(r rune) bool { return r != '\t' && unicode.IsSpace(r) }
+// findFault returns why a text cannot be a name, and what the host must change. The text has no mail addresses left.
+func findFault(name string, isOneCell bool) (Reason, error) {
+	switch {
+	case name == "":
+		return Address, errAddress
+	case dateOrPhone.MatchString(name):
+		return Row, errRow
+	case !isOneCell && cellBoundary.MatchString(name):
+		return Row, errRow
+	case strings.ContainsRune(name, unicode.ReplacementChar):
+		return Invalid, errLostLetters
+	case strings.HasPrefix(name, `"`) && strings.Count(name, `"`) == 1:
+		return Invalid, errOpenQuote
+	}
+	return "", nil
+}
+
+// normaliseText removes invisible characters, and turns each run of spaces into one plain space.
+// Otherwise they could hide an address or a date. Tabs stay, because they separate cells.
+func normaliseText(text string) string {
+	isSpace := func(r rune) bool { return r != '\t' && unicode.IsSpace(r) }
+	return strings.Join(strings.FieldsFunc(names.Visible(text), isSpace), " ")
+}

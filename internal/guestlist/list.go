@@ -1,6 +1,3 @@
-// Package guestlist finds the guests' names in a list, a table or the recipients of a mail.
-// Names are public, so no mail address and no whole row of a table ever becomes one.
-// Begin with Read. List.Entries is for a host who checks the result, and List.Certain for callers that cannot ask.
 package guestlist
 
 import (
@@ -9,30 +6,29 @@ import (
 	"github.com/placed-board/placed/internal/pasted"
 )
 
-const (
-	// headingRowsMax is how many rows are searched for the headings, which may follow a title.
-	headingRowsMax = 20
-	// cellLinesMax is how many lines a quoted cell may span. A quote that closes later is an ordinary character.
-	cellLinesMax = 20
-)
+// headingRowsMax is how many rows are searched for the headings, which may follow a title.
+const headingRowsMax = 20
+
+// noHeadingRow is the headingRow of a List without headings.
+const noHeadingRow = -1
 
 // ErrNoNames means that a list has nothing that could be a name.
 var ErrNoNames = errors.New("there are no names in it: write one name per line")
 
 // List is a text that has been split into rows and cells.
 type List struct {
-	rows    []row
-	limit   int
-	isTable bool            // otherwise each row has one cell
-	heading int             // the index of the row with the headings, or -1
-	columns []pasted.Column // the columns that probably have the names
-	certain bool            // the columns need no confirmation
+	rows       []row
+	namesMax   int             // Entries refuses a list with more names
+	isTable    bool            // otherwise it is a plain list
+	headingRow int             // the index of the row with the headings, or noHeadingRow
+	columns    []pasted.Column // says for each column which part of a name it probably holds, if any
+	isCertain  bool            // the host need not confirm columns
 }
 
-// row is a row of a table, or an item of a list. It has at least one cell.
+// row is a row of a table, or an item of a plain list. It has at least one cell.
 type row struct {
-	line   int
-	marker string
+	line   int    // where the row begins in the text, counted from 1
+	marker string // the number or bullet before an item
 	cells  []string
 }
 
@@ -45,6 +41,7 @@ func (r row) cell(column int) string {
 }
 
 // Read splits a text into rows and cells. It refuses a text with more than limit lines, or with none.
+// The limit also applies to the number of names, which Entries checks.
 func Read(text string, limit int) (*List, error) {
 	lines, err := pasted.Lines(text, limit)
 	if err != nil {
@@ -55,28 +52,28 @@ func Read(text string, limit int) (*List, error) {
 		list = tableWithoutHeadings(lines)
 	}
 	if list == nil {
-		list = plainList(lines)
+		list = plainListOfLines(lines)
 	}
 	if len(list.rows) == 0 {
 		return nil, ErrNoNames
 	}
-	list.limit = limit
+	list.namesMax = limit
 	return list, nil
 }
 
 // HasHeading reports whether a heading such as "name" stands above the names.
-func (l *List) HasHeading() bool { return l.heading >= 0 }
+func (l *List) HasHeading() bool { return l.headingRow != noHeadingRow }
 
-// Columns returns the columns that probably have the names. It may be none.
+// Columns says for each column which part of a name it probably holds. It returns nil if the host must choose.
 func (l *List) Columns() []pasted.Column { return l.columns }
 
-// Table returns the beginning of the table with a choice of columns, or nil if the list is not a table.
+// Table returns a preview of the first rows in which the given columns are chosen, or nil for a plain list.
 func (l *List) Table(columns []pasted.Column) *pasted.Table {
 	if !l.isTable {
 		return nil
 	}
 	var rows [][]string
-	for _, r := range l.rows[max(l.heading, 0):] {
+	for _, r := range l.rows[max(l.headingRow, 0):] {
 		rows = append(rows, r.cells)
 	}
 	return pasted.NewTable(rows, columns)

@@ -10,54 +10,79 @@ import (
 
 // tableWithHeadings returns nil unless one of the first rows has the heading of a column of names.
 func tableWithHeadings(lines []pasted.Line) *List {
+	firstLines := lines[:min(len(lines), headingRowsMax)]
 	for _, separator := range separators {
-		for i, r := range splitRows(lines[:min(len(lines), headingRowsMax)], separator) {
+		for i, r := range splitRows(firstLines, separator) {
 			if len(r.cells) < 2 || !isHeadingRow(r.cells) {
 				continue
 			}
-			list := &List{rows: splitRows(lines, separator), isTable: true, heading: i, columns: nameColumns(r.cells)}
-			list.certain = len(groupsOf(list.columns)) == 1
-			if list.columns == nil {
-				list.columns = onlyTextColumn(list.rows[i+1:])
-				list.certain = list.columns != nil && isOneOf(r.cell(len(list.columns)-1), loginHeadings)
-			}
+			list := &List{rows: splitRows(lines, separator), isTable: true, headingRow: i}
+			list.columns, list.isCertain = chooseColumns(r, list.rows[i+1:])
 			return list
 		}
 	}
 	return nil
 }
 
-// tableWithoutHeadings returns nil unless a line has tabs between cells, or half of the lines have several cells.
+// chooseColumns returns the columns that probably have the names, and whether that needs no confirmation.
+func chooseColumns(headings row, below []row) (columns []pasted.Column, isCertain bool) {
+	columns = nameColumns(headings.cells)
+	if columns != nil {
+		return columns, len(nameSources(columns)) == 1
+	}
+	// The only known heading is one of loginHeadings. Logins serve as names if no other column has text.
+	columns = onlyTextColumn(below)
+	if columns == nil {
+		return nil, false
+	}
+	chosen := slices.Index(columns, pasted.Name)
+	return columns, isOneOf(headings.cell(chosen), loginHeadings)
+}
+
+// tableWithoutHeadings returns nil unless the lines have a common separator.
+// It returns a plain list for a single line such as "Ann, Bob, Cy".
 func tableWithoutHeadings(lines []pasted.Line) *List {
-	counts, total := map[string]int{}, 0
+	dataLines := slices.DeleteFunc(slices.Clone(lines), func(line pasted.Line) bool { return isTitle(line.Text) })
+	separator := commonSeparator(dataLines)
+	if separator == "" {
+		return nil
+	}
+	rows := splitRows(lines, separator)
+	table := &List{rows: rows, isTable: true, headingRow: noHeadingRow, columns: onlyTextColumn(rows)}
+	if len(dataLines) > 1 || len(rows) == 0 {
+		return table
+	}
+
+	// A single line may describe one guest, or name several. Titles stand above it, so it is the last row.
+	cells := rows[len(rows)-1].cells
+	if slices.ContainsFunc(cells, isPersonalData) {
+		return table
+	}
+	if separator == "\t" && len(cells) <= pasted.ColumnsMax { // a row of a spreadsheet, with a guest in each column
+		table.columns = slices.Repeat([]pasted.Column{pasted.Name}, len(cells))
+		table.isCertain = true
+		return table
+	}
+	return plainListOfCells(rows)
+}
+
+// commonSeparator returns the separator that makes the lines a table, or "".
+// One line with tabs is enough. Any other separator may be punctuation, so at least half of the lines must have it.
+func commonSeparator(lines []pasted.Line) string {
+	linesWith := map[string]int{}
 	for _, line := range lines {
-		if !isTitle(line.Text) {
-			counts[separatorOf(line.Text)]++
-			total++
+		linesWith[separatorOf(line.Text)]++
+	}
+	if linesWith["\t"] > 0 {
+		return "\t"
+	}
+	for _, separator := range []string{";", ",", spaceBeforeDate} {
+		count := linesWith[separator]
+		if count > 0 && 2*count >= len(lines) {
+			return separator
 		}
 	}
-	for _, separator := range []string{"\t", ";", ",", beforeDate} {
-		count := counts[separator]
-		if count == 0 || separator != "\t" && 2*count < total {
-			continue
-		}
-		list := &List{rows: splitRows(lines, separator), isTable: true, heading: -1}
-		list.columns = onlyTextColumn(list.rows)
-		if total > 1 || len(list.rows) == 0 {
-			return list
-		}
-		// A single line is a list of names, unless it has other data too.
-		cells := list.rows[len(list.rows)-1].cells
-		if slices.ContainsFunc(cells, isPersonalData) {
-			return list
-		}
-		if separator == "\t" && len(cells) <= pasted.ColumnsMax {
-			list.columns, list.certain = slices.Repeat([]pasted.Column{pasted.Name}, len(cells)), true
-			return list
-		}
-		return listOnOneLine(list.rows)
-	}
-	return nil
+	return ""
 }
 
 // onlyTextColumn chooses a column if all others have only numbers, dates and addresses. Otherwise it returns nil.
@@ -65,7 +90,7 @@ func onlyTextColumn(rows []row) []pasted.Column {
 	found := -1
 	for _, r := range rows {
 		for i, cell := range r.cells {
-			if i == found || !strings.ContainsFunc(withoutAddresses(cell), unicode.IsLetter) || date.MatchString(cell) {
+			if i == found || !hasText(cell) {
 				continue
 			}
 			if found >= 0 {
@@ -77,5 +102,12 @@ func onlyTextColumn(rows []row) []pasted.Column {
 	if found < 0 {
 		return nil
 	}
-	return append(make([]pasted.Column, found), pasted.Name)
+	columns := make([]pasted.Column, found+1)
+	columns[found] = pasted.Name
+	return columns
+}
+
+// hasText reports whether a cell has letters outside its mail addresses, and has no date or phone number.
+func hasText(cell string) bool {
+	return strings.ContainsFunc(withoutAddresses(cell), unicode.IsLetter) && !dateOrPhone.MatchString(cell)
 }
