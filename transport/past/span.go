@@ -14,7 +14,7 @@ import (
 type spanResponse struct {
 	FirstMs int64 `json:"first_ms"`
 	LastMs  int64 `json:"last_ms"`
-	// Event is the number of the current event. Its page is under /archive while the board is closed.
+	// Event is the number of the current event. Its atlas is under /archive/ while the board is closed.
 	Event int `json:"event"`
 	// PreviousEvent is the number of the last finished event, so that pages can show its ending.
 	// It is left out once the current event has a placement, and if the finished one is hidden.

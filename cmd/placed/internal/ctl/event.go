@@ -34,7 +34,7 @@ func (c *eventNext) Run(ctx context.Context, root *Command, s *terminal.Streams)
 	number := len(finished) + 1
 	if !c.Yes {
 		what := fmt.Sprintf("Event %d will end, and the board will be closed and cleared. This cannot be undone. "+
-			"Its page will be at /archive/%d/. "+
+			"Its atlas will be at /archive/%d/. "+
 			"Planned changes are cancelled, except pauses, defences, and those that only an operator may make. "+
 			"If a pause is planned, plan its end again.",
 			number, number)
