@@ -15,21 +15,53 @@
 //	placed completion     print a shell's completion script
 //	placed help ...       explain a command, as its flag --help does
 //
-// Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir. The exit code is 0 for success, 1 for a failure
-// and 2 for wrong usage.
+// Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir.
+// The exit code is 0 for success, 1 for a failure and 2 for wrong usage.
 //
 // This package has the flags of a node, checks them, and prints what the node serves.
-// Begin reading at serveCommand.serve in serve.go. The rest is in internal/:
+// Begin reading at serveCommand.serve in serve.go.
 //
-//	node      starts and stops a node, from the config that the flags become
-//	ctl       placed ctl
-//	demo      the simulated players of placed demo; democluster runs the nodes of its cluster
-//	transfer  placed import, export, backup and restore
-//	datadir   the embedded store and the secrets in the data directory
-//	desktop   the user's data folder and browser, for placed party
-//	cmdline   the short help, lenient flag values, suggestions for mistyped commands, and shell completion
-//	parse     times, rectangles, guest lists and palettes
-//	terminal  output, confirmations and error texts
+// # The files of placed serve
+//
+//	serve.go         the general flags, and the start of a node
+//	node_config.go   turns the flags into a node's config; transport_config.go does so for its HTTP server
+//	addresses.go     checks the listeners' addresses
+//	domain.go        the flags for HTTPS under the operator's own name
+//	signin.go        the flags for sign-in, TLS and proxies, with captcha.go and trusted_proxies.go
+//	cluster*.go      the flags for clusters and edges
+//	join_*.go        the secret that nodes share, and the command that adds a machine
+//	backup_*.go      the flags for backups
+//	webhooks.go      the flags for webhooks, and placed test-webhooks
+//	logging.go       the flags for the log
+//	memory.go        the limit of memory; open_files*.go has that of open files
+//	announce.go      what a node prints when it starts
+//	systemd.go       what a node tells systemd
+//	crashpoints*.go  planted faults, only in a build with the tag crashpoints
+//
+// # The files of other commands
+//
+// The party and the demo are here because they choose the flags of placed serve, and run it.
+//
+//	party*.go        placed party: its start, its ports, and its welcome to the host
+//	demo.go          the flags of placed demo, and the helpers that it shares with the party
+//	demo_single.go   the demo of one node
+//	demo_cluster.go  the demo of a cluster, with its store in demo_store.go and each node in demo_child.go
+//	version.go       placed version
+//
+// # The packages in internal/
+//
+//	node            starts and stops a node, from the config that the flags become
+//	join            connects a node's actors to its cluster, and an edge to its owner
+//	ctl             placed ctl
+//	transfer        placed import, export, backup and restore
+//	demo            the simulated players of placed demo
+//	democluster     the processes, the balancer and the operators' listener of the demo's cluster
+//	desktop         the user's data folder and browser, for placed party
+//	datadir         the embedded store and the secrets in the data directory
+//	cassandraflags  the --cassandra-* flags, which several commands share
+//	cmdline         the short help, lenient flag values, suggestions for mistyped commands, and shell completion
+//	parse           times, rectangles, guest lists and palettes
+//	terminal        output, confirmations and error texts
 package main
 
 import (
