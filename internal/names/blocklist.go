@@ -14,9 +14,9 @@ const wildcard = "*"
 // A word counts only if it begins and ends at word boundaries of the name. So "rat" is in "BigRat7" and in "r.4.t",
 // but not in "Pirate". A name may add accents to a word, but not leave any out. So "péter" is not in "Peter".
 type Blocklist struct {
-	words []string // as the host wrote them
-	byKey map[string][]blockedWord
-	keys  []string // sorted
+	words []string                 // as the host wrote them
+	byKey map[string][]blockedWord // see wordKey
+	keys  []string                 // those of byKey, sorted for the search by prefix
 }
 
 // blockedWord is a word of a Blocklist.
@@ -71,21 +71,26 @@ func (b *Blocklist) Find(name string) string {
 	return ""
 }
 
-// LongerNames returns, for each word, up to limit of the names that it blocks only because of a wildcard.
-// For a word without wildcards, it returns those that wildcards at both of its ends would add.
+// LongerNames shows a host what wildcards do. For each word with a wildcard, it returns up to limit of the names that
+// the word blocks only because of that wildcard: "rat*" blocks "Rather". For a word without wildcards, it returns the
+// further names that the word would block with a wildcard at both ends.
 func (b *Blocklist) LongerNames(names []string, limit int) map[string][]string {
 	longer := map[string][]string{}
 	for _, name := range names {
-		inside, whole := map[string]bool{}, map[string]bool{}
+		withWildcards, asWholeWord := map[string]bool{}, map[string]bool{} // by word: does it block the name?
 		for found := range b.occurrences(name) {
 			if !found.openStart && !found.openEnd && !IsMasked(found.text) {
 				found.openStart, found.openEnd = true, true
 			}
-			inside[found.text] = inside[found.text] || found.isBlocked()
-			whole[found.text] = whole[found.text] || found.beginsAtBoundary && found.endsAtBoundary
+			if found.isBlocked() {
+				withWildcards[found.text] = true
+			}
+			if found.beginsAtBoundary && found.endsAtBoundary {
+				asWholeWord[found.text] = true
+			}
 		}
-		for word, isInside := range inside {
-			if isInside && !whole[word] && len(longer[word]) < limit && !slices.Contains(longer[word], name) {
+		for word := range withWildcards {
+			if !asWholeWord[word] && len(longer[word]) < limit && !slices.Contains(longer[word], name) {
 				longer[word] = append(longer[word], name)
 			}
 		}
@@ -140,7 +145,8 @@ func (b *Blocklist) occurrences(name string) iter.Seq[occurrence] {
 	}
 }
 
-// extend returns the partial matches that remain after one more character, which has the given marks.
+// extend returns the partial matches that remain after one more character, which has the given combining marks.
+// A skippable character may also stand between the letters of a word, as the dots in "r.a.t" do.
 func (b *Blocklist) extend(matches []partialMatch, char rune, marks string, skippable bool) (next []partialMatch) {
 	keep := func(match partialMatch) {
 		if match.key != "" && b.beginsWord(match.key) && !slices.Contains(next, match) {
@@ -154,12 +160,16 @@ func (b *Blocklist) extend(matches []partialMatch, char rune, marks string, skip
 		}
 		accents := match.accents + strings.Join(accentsAt(len(match.key), marks), "")
 		for _, key := range keys {
-			keep(partialMatch{match.key + key, accents, match.atBoundary, match.hasLetter || isLetter(char)})
+			keep(partialMatch{
+				key: match.key + key, accents: accents,
+				atBoundary: match.atBoundary, hasLetter: match.hasLetter || isLetter(char),
+			})
 		}
 	}
 	return next
 }
 
+// beginsWord reports whether the key of some blocked word begins with this key.
 func (b *Blocklist) beginsWord(key string) bool {
 	i, _ := slices.BinarySearch(b.keys, key)
 	return i < len(b.keys) && strings.HasPrefix(b.keys[i], key)

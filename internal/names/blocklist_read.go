@@ -16,10 +16,12 @@ import (
 const (
 	BlockedWordsMax     = 20_000
 	BlockedWordCharsMax = 60
-	wordLinesMax        = 50_000  // with repeated words
-	wordCellsMax        = 500_000 // with a table's other columns
-	leftOutWordsMax     = 1000
+	wordLinesMax        = 50_000  // lines, including those with repeated words
+	wordCellsMax        = 500_000 // cells, including those in a table's other columns
+	leftOutWordsMax     = 1000    // headings, and texts that cannot be words
 )
+
+var errTooManyWords = fmt.Errorf("the list has more than %d words: shorten it", BlockedWordsMax)
 
 // Why a part of a list is left out.
 const (
@@ -55,14 +57,16 @@ func ParseBlocklist(text string) (*Blocklist, error) {
 	if len(list.LeftOut) > 0 {
 		return nil, list.LeftOut[0].fault()
 	}
-	isUnquotedLine := len(list.Words) == 1 && !strings.ContainsAny(text, doubleQuotes)
-	if isUnquotedLine && len(strings.Fields(list.Words[0])) > 2 {
+	// A list such as "rat toad newt" is probably meant as three words. Two words may well be one phrase.
+	isOneUnquotedEntry := len(list.Words) == 1 && !strings.ContainsAny(text, doubleQuotes)
+	if isOneUnquotedEntry && len(strings.Fields(list.Words[0])) > 2 {
 		const format = "%q may be several words: write each on a line of its own, or put the phrase in quotes"
 		return nil, fmt.Errorf(format, list.Words[0])
 	}
 	return NewBlocklist(list.Words), nil
 }
 
+// fault returns an error that tells the host what to change.
 func (w LeftOutWord) fault() error {
 	switch w.Reason {
 	case WordIsLong:
@@ -88,15 +92,15 @@ func OpenBlocklist(stored string) (*Blocklist, error) {
 }
 
 // ReadWords reads words that line breaks, commas, semicolons or tabs separate. In a table, it reads the given columns.
-// If they are nil, it leaves out the columns of numbers and ratings. It refuses only a list that is too long.
+// If columns is nil, it leaves out the columns of numbers and ratings.
+// It refuses only a list that exceeds one of the limits.
 func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 	lines, err := pasted.Lines(text, wordLinesMax)
 	if err != nil {
 		return nil, err
 	}
-	errLong := fmt.Errorf("the list has more than %d words: shorten it", BlockedWordsMax)
 	if countFunc(text, separatesWords) > wordCellsMax {
-		return nil, errLong
+		return nil, errTooManyWords
 	}
 	list := &WordList{}
 	table := findWordTable(lines)
@@ -117,25 +121,39 @@ func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 		}
 		for _, word := range wordsIn(line.Text) {
 			lower := strings.ToLower(word)
-			switch {
-			case seen[lower]:
-			case utf8.RuneCountInString(word) > BlockedWordCharsMax:
-				list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, word, WordIsLong})
-			case isEmptyWord(word):
-				list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, word, WordIsEmpty})
-			default:
-				list.Words = append(list.Words, word)
+			if !seen[lower] {
+				list.add(word, line.Number)
 			}
 			seen[lower] = true
-			if len(list.Words) > BlockedWordsMax {
-				return nil, errLong
-			}
-			if len(list.LeftOut) > leftOutWordsMax {
-				return nil, list.LeftOut[0].fault()
+			if err := list.checkLimits(); err != nil {
+				return nil, err
 			}
 		}
 	}
 	return list, nil
+}
+
+// add puts a word into Words or LeftOut.
+func (l *WordList) add(word string, line int) {
+	switch {
+	case utf8.RuneCountInString(word) > BlockedWordCharsMax:
+		l.LeftOut = append(l.LeftOut, LeftOutWord{line, word, WordIsLong})
+	case isEmptyWord(word):
+		l.LeftOut = append(l.LeftOut, LeftOutWord{line, word, WordIsEmpty})
+	default:
+		l.Words = append(l.Words, word)
+	}
+}
+
+// checkLimits fails if the list has too many words, or too much that is left out.
+func (l *WordList) checkLimits() error {
+	if len(l.Words) > BlockedWordsMax {
+		return errTooManyWords
+	}
+	if len(l.LeftOut) > leftOutWordsMax {
+		return l.LeftOut[0].fault()
+	}
+	return nil
 }
 
 // doubleQuotes are removed from the ends of a word even if they have no partner, as in `"rat, toad"`.
@@ -149,7 +167,8 @@ func separatesWords(r rune) bool {
 func wordsIn(line string) (words []string) {
 	for word := range strings.FieldsFuncSeq(line, separatesWords) {
 		_, word = pasted.CutMarker(strings.TrimSpace(word))
-		word = pasted.Unquote(strings.Trim(pasted.Unquote(word), doubleQuotes))
+		word = strings.Trim(pasted.Unquote(word), doubleQuotes)
+		word = pasted.Unquote(word) // a second pair of quotes may stand inside the first
 		if word != "" {
 			words = append(words, word)
 		}
@@ -157,7 +176,7 @@ func wordsIn(line string) (words []string) {
 	return words
 }
 
-// isEmptyWord reports whether a word has only asterisks and characters that names are compared without.
+// isEmptyWord reports whether a word has only asterisks, and characters that the comparison with names ignores.
 func isEmptyWord(word string) bool {
 	return !slices.ContainsFunc(plainChars(word), func(char rune) bool { return char != '*' && !isWordSeparator(char) })
 }

@@ -32,14 +32,15 @@ func cellsOf(line string) []string {
 			continue
 		}
 		cells := pasted.Cells(line, separator)
-		if slices.IndexFunc(cells, func(cell string) bool { return cell != "" }) < len(cells)-1 {
+		firstFilled := slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
+		if firstFilled < len(cells)-1 { // the last cell is never empty, so that is a second one
 			return cells
 		}
 	}
 	return nil
 }
 
-// chosenCells returns a row with only the chosen cells. It returns any other line as it is.
+// chosenCells returns a row with only the chosen cells, separated by tabs. A line without cells stays as it is.
 func chosenCells(line string, columns []pasted.Column) string {
 	cells := cellsOf(line)
 	if cells == nil {
@@ -53,7 +54,8 @@ func chosenCells(line string, columns []pasted.Column) string {
 	return strings.Join(cells, "\t")
 }
 
-// findWordTable returns nil unless several lines have cells. Lines with different numbers of words are no table.
+// findWordTable returns nil unless several lines have cells. It also returns nil if the lines differ in their number
+// of cells and every column has words, because such a text is only a list with several words on each line.
 func findWordTable(lines []pasted.Line) *wordTable {
 	table, firstLine := &wordTable{}, 0
 	narrowest, widest := pasted.ColumnsMax, 0
@@ -70,41 +72,47 @@ func findWordTable(lines []pasted.Line) *wordTable {
 		return nil
 	}
 	table.columns = make([]pasted.Column, widest)
-	first := table.rows[0]
-	hasWordHeading := slices.ContainsFunc(first, wordHeading.MatchString)
+	if slices.ContainsFunc(table.rows[0], wordHeading.MatchString) {
+		table.headingLine = firstLine
+	}
 	for i := range table.columns {
-		hasWords := !hasRatings(table.rows, i)
-		if hasWordHeading {
-			hasWords = i < len(first) && wordHeading.MatchString(first[i])
-		}
-		if hasWords {
+		if table.hasWords(i) {
 			table.columns[i] = pasted.Word
 		}
 	}
-	if hasWordHeading {
-		table.headingLine = firstLine
-	}
-	if narrowest != widest && !slices.Contains(table.columns, "") {
+	hasOnlyWords := !slices.Contains(table.columns, "")
+	if hasOnlyWords && narrowest != widest {
 		return nil
 	}
 	return table
+}
+
+// hasWords reports whether a column probably has words. If the table has headings, they decide.
+func (t *wordTable) hasWords(column int) bool {
+	if t.headingLine == 0 {
+		return !hasRatings(t.rows, column)
+	}
+	headings := t.rows[0]
+	return column < len(headings) && wordHeading.MatchString(headings[column])
 }
 
 // hasRatings reports whether a column has only ratings, or only a few values that repeat, such as categories.
 // Most rows must have a cell in it. The first row may have its heading.
 func hasRatings(rows [][]string, column int) bool {
 	values := map[string]bool{}
-	count, ratings := 0, 0
+	filled, ratings := 0, 0
 	for i, cells := range rows {
 		if column >= len(cells) || cells[column] == "" {
 			continue
 		}
-		count++
+		filled++
 		values[cells[column]] = true
-		if rating.MatchString(cells[column]) || i == 0 && len(rows) > 2 {
+		mayBeHeading := i == 0 && len(rows) > 2
+		if mayBeHeading || rating.MatchString(cells[column]) {
 			ratings++
 		}
 	}
-	repeats := column > 0 && 2*len(values) <= count
-	return 2*count > len(rows) && (ratings == count || repeats)
+	isMostlyFilled := 2*filled > len(rows)
+	hasCategories := column > 0 && 2*len(values) <= filled // on average, each value stands there twice or more
+	return isMostlyFilled && (ratings == filled || hasCategories)
 }

@@ -19,14 +19,20 @@ type Line struct {
 	Text   string // it keeps the tabs at its start, so that a table keeps its columns
 }
 
+const (
+	// ambiguousMarker matches "1.", "(1)", "a)", "-" and "[x]". A name may begin like that, so a space must follow.
+	ambiguousMarker = `(?:\(?\p{Nd}{1,5}[.)]|[a-z]\)|[-*+–—]|\[[ xX]\])`
+	// clearMarker matches East Asian numbering such as "１．", and bullets. The last two are Word's bullets.
+	clearMarker = `(?:[(（]?\p{Nd}{1,5}[．）、]|[•◦▪‣⁃·・☐\x{f0b7}\x{f0a7}])`
+)
+
 var (
-	// lineBreaks turns those of all systems and of word processors into "\n".
+	// lineBreaks turns the line breaks of all systems and of word processors into "\n".
 	lineBreaks = strings.NewReplacer(
 		"\r\n", "\n", "\r", "\n", "\v", "\n", "\f", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n",
 	)
-	// marker matches a number or a bullet. Those that a name or a word may begin with need a space after them.
-	marker = regexp.MustCompile(`^(?:(?:\(?\p{Nd}{1,5}[.)]|[a-z]\)|[-*+–—]|\[[ xX]\])(?:\p{Zs}+|(\t))|` +
-		`(?:[(（]?\p{Nd}{1,5}[．）、]|[•◦▪‣⁃·・☐\x{f0b7}\x{f0a7}])\p{Zs}*)`)
+	// marker matches a number or a bullet, and the spaces after it. Its only group is a tab in place of those spaces.
+	marker = regexp.MustCompile(`^(?:` + ambiguousMarker + `(?:\p{Zs}+|(\t))|` + clearMarker + `\p{Zs}*)`)
 	// tightNumber matches a number that has no space after it, as in "1.Ann".
 	tightNumber = regexp.MustCompile(`^(\d{1,5}[.)])\pL\p{Ll}`)
 	// decoration matches the lines that have no content: Markdown's fences and table rules, and an array's brackets.
@@ -54,7 +60,8 @@ func Lines(text string, limit int) ([]Line, error) {
 		}
 		indent := line[:strings.Index(line, content)]
 		mark, rest := CutMarker(withoutFrame(content))
-		lines = append(lines, Line{number, mark, strings.Repeat("\t", strings.Count(indent, "\t")) + rest})
+		leadingTabs := strings.Repeat("\t", strings.Count(indent, "\t"))
+		lines = append(lines, Line{Number: number, Marker: mark, Text: leadingTabs + rest})
 	}
 	return lines, nil
 }
@@ -75,13 +82,13 @@ func withoutFrame(line string) string {
 
 // CutMarker splits a text into the number or bullet at its start, and the rest. A tab after the marker is in the rest.
 func CutMarker(text string) (mark, rest string) {
-	end := 0
-	if at := marker.FindStringSubmatchIndex(text); at != nil {
-		end = at[1] - (at[3] - at[2])
-	} else if at := tightNumber.FindStringSubmatchIndex(text); at != nil {
-		end = at[3]
+	if match := marker.FindStringSubmatch(text); match != nil {
+		whole, tab := match[0], match[1]
+		mark = strings.TrimSuffix(whole, tab)
+	} else if match := tightNumber.FindStringSubmatch(text); match != nil {
+		mark = match[1]
 	}
-	return text[:end], text[end:]
+	return mark, text[len(mark):]
 }
 
 // closingQuotes has the marks that may close each opening quotation mark.
@@ -100,7 +107,7 @@ func Unquote(text string) string {
 	}
 	inner := text[start : len(text)-size]
 	isApostrophe := closing == '\'' || closing == '’'
-	if !isApostrophe && strings.ContainsRune(inner, closing) {
+	if !isApostrophe && strings.ContainsRune(inner, closing) { // two pairs, as in "Ann" and "Bob"
 		return text
 	}
 	return textfile.TrimBlank(inner)
@@ -132,7 +139,7 @@ func cutQuoted(text string) (content, rest string, ok bool) {
 		return "", "", false
 	}
 	for i := 1; i < len(text); i++ {
-		if strings.HasPrefix(text[i:], `""`) {
+		if strings.HasPrefix(text[i:], `""`) { // an escaped quote
 			i++
 		} else if text[i] == '"' {
 			return strings.ReplaceAll(text[1:i], `""`, `"`), strings.TrimLeft(text[i+1:], " "), true

@@ -42,7 +42,8 @@ type Table struct {
 	Columns []Column   `json:"columns"`
 }
 
-// NewTable returns the beginning of the rows. Columns that the argument lacks are left out of the choice.
+// NewTable returns a preview of the first rows.
+// If the rows have more cells than columns has elements, the further columns are not chosen.
 func NewTable(rows [][]string, columns []Column) *Table {
 	width := 0
 	for _, row := range rows {
