@@ -51,16 +51,16 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 	if err := pasted.CheckColumns(body.Columns, pasted.Word); err != nil {
 		return unusableList(err)
 	}
-	read, err := names.ReadWords(body.Text, body.Columns)
+	parsed, err := names.ReadWords(body.Text, body.Columns)
 	if err != nil {
 		return longList(err)
 	}
-	leaveOutTitle(read, body.Text)
+	leaveOutTitle(parsed, body.Text)
 	existing, err := h.existingNames(r.Context())
 	if err != nil {
 		return err
 	}
-	list := names.NewBlocklist(read.Words)
+	list := names.NewBlocklist(parsed.Words)
 	longer := list.LongerNames(slices.Concat(existing, names.OrdinaryNames), examplesMax)
 	existingByWord := map[string][]string{}
 	for _, name := range existing {
@@ -70,12 +70,12 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 		}
 	}
 	preview := WordsPreview{
-		Words:     make([]PreviewedWord, len(read.Words)),
-		LeftOut:   append([]names.LeftOutWord{}, read.LeftOut...),
-		Table:     read.Table,
+		Words:     make([]PreviewedWord, len(parsed.Words)),
+		LeftOut:   append([]names.LeftOutWord{}, parsed.LeftOut...),
+		Table:     parsed.Table,
 		BlockedBy: list.Find(pasted.Shorten(body.Name)),
 	}
-	for i, word := range read.Words {
+	for i, word := range parsed.Words {
 		hasMaskInside := strings.Contains(strings.Trim(word, "*"), "*") // as in "sh*t"
 		preview.Words[i] = PreviewedWord{
 			Word:     word,
@@ -87,7 +87,8 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 	return httpjson.Write(w, http.StatusOK, preview)
 }
 
-// leaveOutTitle takes a first line such as "Bad words:" for a heading. Only the preview does, where the host sees it.
+// leaveOutTitle takes a first line such as "Bad words:" for a heading. Only the preview does so,
+// because the host can check the result there.
 func leaveOutTitle(list *names.WordList, text string) {
 	if len(list.Words) < 2 || !strings.HasSuffix(list.Words[0], ":") {
 		return

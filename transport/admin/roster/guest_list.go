@@ -130,18 +130,20 @@ func (h *GuestList) postPreview(w http.ResponseWriter, r *http.Request) error {
 	return httpjson.Write(w, http.StatusOK, preview)
 }
 
-// fill names the guests first, so that their numbers do not depend on the lines that are left out.
+// fill adds the entries to the preview. It also offers a free name for each left-out line that may be a guest.
+// It names the guests first, so that their numbers do not depend on the lines that are left out.
 func (h *GuestList) fill(ctx context.Context, preview *GuestsPreview, entries []guestlist.Entry) error {
 	listed, err := listedNames(entries)
 	if err != nil {
 		return longList(err)
 	}
-	count := len(listed)
+	guestCount := len(listed)
 	var offered []int // indexes of LeftOut, one for each further name of listed
 	for _, entry := range entries {
 		if entry.LeftOut == "" {
 			continue
 		}
+		// nameGuests may have to add a number to the name, as in "Ann 2".
 		hasRoomForNumber := utf8.RuneCountInString(string(entry.Name)) <= board.NameCharsMax-len(" 250")
 		if entry.Name != "" && hasRoomForNumber && len(listed) < invitesPerRequestMax {
 			listed = append(listed, entry.Name)
@@ -154,8 +156,8 @@ func (h *GuestList) fill(ctx context.Context, preview *GuestsPreview, entries []
 	if err != nil {
 		return err
 	}
-	preview.Guests = append(preview.Guests, guests[:count]...)
-	for i, guest := range guests[count:] {
+	preview.Guests = append(preview.Guests, guests[:guestCount]...)
+	for i, guest := range guests[guestCount:] {
 		if !guest.Invited {
 			preview.LeftOut[offered[i]].Name = guest.Name
 		}

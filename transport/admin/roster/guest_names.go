@@ -22,7 +22,7 @@ type ListedGuest struct {
 // If the list is pasted again, all of its guests count as invited.
 func (h *GuestList) nameGuests(ctx context.Context, listed []board.Name) ([]ListedGuest, error) {
 	namer := guestNamer{registry: h.Registry, given: names.NewIndex(), matched: map[board.UserID]bool{}}
-	order, err := namer.laterNamesLast(ctx, listed)
+	order, err := namer.namingOrder(ctx, listed)
 	if err != nil {
 		return nil, err
 	}
@@ -44,9 +44,10 @@ type guestNamer struct {
 	matched  map[board.UserID]bool // the invited guests who have been found in the list so far
 }
 
-// laterNamesLast returns the list's indexes, with those last whose name an invited guest got by a rename.
+// namingOrder returns the list's indexes in the order in which to name the guests.
+// A name comes last if an invited guest has got that name by a rename.
 // Suppose that the host has renamed Thomas to Tom. If the list has both names, then its Tom is the new guest.
-func (n *guestNamer) laterNamesLast(ctx context.Context, listed []board.Name) ([]int, error) {
+func (n *guestNamer) namingOrder(ctx context.Context, listed []board.Name) ([]int, error) {
 	var first, last []int
 	for i, name := range listed {
 		user, err := n.registry.Invites.GuestCalled(ctx, name)
