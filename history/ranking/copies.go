@@ -20,7 +20,8 @@ import (
 const (
 	// partBytes is how much of a file one call carries.
 	partBytes = 1 << 20
-	// partPause is the wait after each part, unless the node needs the file now. It limits a copy to 20 MiB a second.
+	// partPause is the wait after each part. It limits a copy to 20 MiB a second.
+	// The jobs node does not wait, because it needs the file at once.
 	partPause = 50 * time.Millisecond
 	// partAttempts is how often a node asks for a part. It then gives up the copy.
 	partAttempts = 3
@@ -46,7 +47,7 @@ type Offer struct {
 	Format   string `json:"format"`
 	Bytes    int64  `json:"bytes"`
 	Checksum uint32 `json:"checksum"` // identifies the file
-	Jobs     int    `json:"jobs"`     // how many the counts include
+	Jobs     int    `json:"jobs"`     // how many jobs the counts include
 	Progress uint64 `json:"progress"` // of two files of one board, the newer one has the higher number
 	InUse    bool   `json:"in_use"`   // the node has loaded or saved the file, and continues to count
 }
@@ -58,7 +59,7 @@ type PartQuery struct {
 }
 
 // copies keeps a copy of the jobs node's file on every other node, so that the counts survive the loss of that node.
-// Other nodes read offer and inUse. Only the Ranker's worker uses the rest.
+// The calls of other nodes read offer and inUse concurrently. Only the Ranker's worker uses the other fields.
 type copies struct {
 	peers    Peers // nil on a single node, which then only uses its own file
 	feed     Feed
@@ -67,7 +68,7 @@ type copies struct {
 	log      *slog.Logger
 
 	offer atomic.Pointer[Offer] // of the node's own file; never nil
-	inUse atomic.Bool
+	inUse atomic.Bool           // see Offer.InUse
 
 	inspected  os.FileInfo // the file that offer describes
 	searchedAt time.Time   // when existElsewhere last asked the other nodes
@@ -90,8 +91,7 @@ func (c *copies) inspect() {
 		c.offer.Store(&Offer{})
 		return
 	}
-	known := c.inspected
-	if os.SameFile(known, info) && known.Size() == info.Size() && known.ModTime().Equal(info.ModTime()) {
+	if isUnchangedFile(c.inspected, info) {
 		return
 	}
 	c.inspected = info
@@ -100,6 +100,11 @@ func (c *copies) inspect() {
 		c.reject(err)
 	}
 	c.offer.Store(&offer)
+}
+
+// isUnchangedFile reports whether two results of os.Stat describe the same content. before may be nil.
+func isUnchangedFile(before, now os.FileInfo) bool {
+	return os.SameFile(before, now) && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime())
 }
 
 // reject deletes the node's file, and tells the operator why. An outdated file is normal, and causes no warning.
@@ -112,7 +117,7 @@ func (c *copies) reject(reason error) {
 	c.file.remove()
 }
 
-// follow copies the file of the jobs node, if that is another node and has another file.
+// follow copies the file of the jobs node, unless this node is the jobs node or has that file already.
 func (c *copies) follow(ctx context.Context) {
 	if c.peers == nil || c.feed.RunsJobs() {
 		return
@@ -127,7 +132,8 @@ func (c *copies) follow(ctx context.Context) {
 		return
 	}
 	// A jobs node that has just started may still have an old file, which must not replace a newer one.
-	if offer.InUse && offer.Format == tallyFormat && offer.Checksum != c.offer.Load().Checksum {
+	isUsable := offer.InUse && offer.Format == tallyFormat
+	if isUsable && offer.Checksum != c.offer.Load().Checksum {
 		c.fetch(ctx, source{address: address, offer: offer})
 	}
 }
@@ -144,13 +150,14 @@ func (c *copies) existElsewhere(ctx context.Context) bool {
 		return false
 	}
 	c.searchedAt = time.Now()
-	return len(c.ofOthers(ctx)) > 0
+	return len(c.otherSources(ctx)) > 0
 }
 
-// sources returns this node, and the others with counts of a rule's event. The newest file comes first.
+// sources returns this node, and the other nodes whose counts are of the same event as rule.
+// The node with the newest file comes first.
 func (c *copies) sources(ctx context.Context, rule *history.Rule) []source {
 	sources := []source{{offer: *c.offer.Load()}}
-	for _, other := range c.ofOthers(ctx) {
+	for _, other := range c.otherSources(ctx) {
 		jobs := rule.Jobs()
 		if other.offer.Jobs <= len(jobs) && rule.SameEvent(history.NewRule(jobs[:other.offer.Jobs])) {
 			sources = append(sources, other)
@@ -161,8 +168,8 @@ func (c *copies) sources(ctx context.Context, rule *history.Rule) []source {
 	return sources
 }
 
-// ofOthers asks all other nodes at once. It returns those that answer, and have a file that this release can read.
-func (c *copies) ofOthers(ctx context.Context) []source {
+// otherSources asks all other nodes at once. It returns those that answer, and have a file that this release can read.
+func (c *copies) otherSources(ctx context.Context) []source {
 	if c.peers == nil {
 		return nil
 	}

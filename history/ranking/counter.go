@@ -17,7 +17,8 @@ import (
 // workSlice is how long the counter works between two pauses.
 const workSlice = 5 * time.Millisecond
 
-// counter does the rounds. Only the Ranker's worker uses it.
+// counter keeps the tally up to date in rounds, and publishes the rankings after each round.
+// Only the Ranker's worker uses it.
 type counter struct {
 	store    store.Store
 	feed     Feed
@@ -34,7 +35,7 @@ type counter struct {
 	unfinished bool // the last round has failed or panicked, so the next one needs no request
 	panicked   bool // the next tally must begin empty
 
-	workingSince time.Time // only pause reads it
+	workingSince time.Time // when the work since the last pause began
 }
 
 func newCounter(cfg Config, results *results) *counter {
@@ -53,7 +54,7 @@ func newCounter(cfg Config, results *results) *counter {
 }
 
 // update counts if that is due. It frees the counts when rankings are turned off, or another node takes over the jobs.
-// The node then keeps a copy of that node's file.
+// A node that does not count keeps a copy of the jobs node's file.
 func (c *counter) update(ctx context.Context) error {
 	c.copies.inspect()
 	asked := c.results.asked.Swap(false)
@@ -72,10 +73,18 @@ func (c *counter) update(ctx context.Context) error {
 // roundDue reports whether a request needs a round, or existing counts would otherwise fall behind.
 func (c *counter) roundDue(ctx context.Context, asked bool) bool {
 	sinceLastRound := time.Since(c.results.latest.Load().endedAt)
-	if c.unfinished || asked && sinceLastRound > rankEvery {
+	switch {
+	case c.unfinished:
+		return true
+	case asked && sinceLastRound > rankEvery:
 		return true
 	}
-	return sinceLastRound > keepUpEvery && (c.tally != nil || c.file.exists() || c.copies.existElsewhere(ctx))
+	return sinceLastRound > keepUpEvery && c.countsExist(ctx)
+}
+
+// countsExist reports whether there are counts in this node's memory, in its file, or on another node.
+func (c *counter) countsExist(ctx context.Context) bool {
+	return c.tally != nil || c.file.exists() || c.copies.existElsewhere(ctx)
 }
 
 func (c *counter) countAndSave(ctx context.Context) error {
@@ -259,7 +268,8 @@ func (c *counter) loadNewest(ctx context.Context, t *tally, rule *history.Rule) 
 		return false, nil
 	}
 	for _, source := range c.copies.sources(ctx, rule) {
-		if source.address != "" && !c.copies.fetch(ctx, source) {
+		isOnOtherNode := source.address != ""
+		if isOnOtherNode && !c.copies.fetch(ctx, source) {
 			continue
 		}
 		if !c.file.exists() {

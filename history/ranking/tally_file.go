@@ -62,7 +62,7 @@ type tallyFile struct {
 // fileHeader says what the saved counts were made from.
 type fileHeader struct {
 	Format  string
-	Jobs    int // how many the rule had
+	Jobs    int // how many jobs the tally's rule had
 	Blocks  map[board.BlockID]*blockProgress
 	Follows followProgress
 	Origin  history.Origin
@@ -287,9 +287,9 @@ func (f tallyFile) readHeader(file *os.File) (*fileHeader, *gob.Decoder, error) 
 		return nil, nil, errOutdated // the checksum is right, so another release has written the file
 	}
 	switch {
-	case header.Epoch == 0 || header.Epoch == f.epoch:
+	case header.Epoch == 0 || header.Epoch == f.epoch: // load checks a file without an epoch by its origin
 		return header, decoder, nil
-	case header.CreatedMs == f.createdMs || f.besideStore: // a restore changes the epoch, but keeps that time
+	case header.CreatedMs == f.createdMs || f.besideStore: // a restore changes the epoch, but keeps CreatedMs
 		return nil, nil, errOutdated
 	default:
 		return nil, nil, errOtherBoard
