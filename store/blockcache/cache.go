@@ -4,6 +4,9 @@
 // A confirmed commit never changes, so no copy is ever stale. Removals and erasures do not change it either: readers
 // filter what they read. A restore gives the board a new epoch, and nodes start again with an empty cache.
 //
+// The node has seen a version of a block if it knows that the block's journal has reached that version.
+// The cache may still lack the commit itself.
+//
 // Begin with Cache.View.
 package blockcache
 
@@ -20,10 +23,10 @@ import (
 )
 
 const (
-	// pageCommits is how many consecutive commits of a block share a page. A commit takes about 80 bytes, so an entry
-	// of its own would more than double its memory.
+	// pageCommits is how many consecutive commits of a block share a page. A commit takes about 80 bytes, so its own
+	// entry in the LRU list would more than double its memory.
 	pageCommits = 64
-	// pageOverheadBytes is about what a page takes besides its data: its spans, and its entry in the LRU list.
+	// pageOverheadBytes is about what a page takes besides its data: 8 bytes for each span, and its LRU entry.
 	pageOverheadBytes = 8*pageCommits + 192
 )
 
@@ -35,7 +38,7 @@ type Cache struct {
 	pages  *simplelru.LRU[pageKey, *page]
 	bytes  int                      // of all pages
 	newest map[board.BlockID]uint64 // the highest version of each block that the node has seen; 0 if it has seen none
-	listed bool                     // newest has all blocks that the store has listed
+	listed bool                     // setListed was called, so newest has a key for every block in the store
 }
 
 // pageKey identifies a page of a block's commits, or the page with the block's snapshot.
@@ -44,6 +47,7 @@ type pageKey struct {
 	number uint64 // the commits' versions, divided by pageCommits; or snapshotPage
 }
 
+// snapshotPage is the number of the page that holds a block's snapshot. No page of commits has that number.
 const snapshotPage = math.MaxUint64
 
 // page holds some of pageCommits consecutive commits, or else one snapshot.
@@ -78,14 +82,14 @@ func (c *Cache) Add(commits ...store.BlockEntry) {
 			p = new(page)
 			c.addPage(key, p)
 		}
-		place := &p.spans[commit.Version%pageCommits]
-		if place.end != 0 {
+		location := &p.spans[commit.Version%pageCommits]
+		if location.end != 0 { // the page has the commit already
 			continue
 		}
 		c.bytes -= p.bytes()
-		place.start = uint32(len(p.data))
+		location.start = uint32(len(p.data))
 		p.data = append(p.data, commit.Value...)
-		place.end = uint32(len(p.data))
+		location.end = uint32(len(p.data))
 		c.bytes += p.bytes()
 	}
 	c.evict()
@@ -130,11 +134,11 @@ func (c *Cache) commit(block board.BlockID, version uint64) []byte {
 	if !ok {
 		return nil
 	}
-	place := p.spans[version%pageCommits]
-	if place.end == 0 {
+	location := p.spans[version%pageCommits]
+	if location.end == 0 {
 		return nil
 	}
-	return p.data[place.start:place.end:place.end]
+	return p.data[location.start:location.end:location.end]
 }
 
 // newestVersion returns the highest version of a block that the node has seen, or 0.

@@ -18,7 +18,7 @@ const (
 
 // View returns a store that reads the blocks' commits from the cache, and adds those that it has to read from st.
 // It gives the same answers as st, except that a snapshot may be older. So it still asks st where a journal ends:
-// a caller that knows that already should use store.UpTo, and one that may lag should use Seen.
+// a caller that knows that already should use store.UpTo, and a caller that accepts an older end should use Seen.
 //
 // Backups and checks of the store must not use the view, because they would not notice a commit that st has lost.
 func (c *Cache) View(st store.Store) store.Store { return view{st, c} }
@@ -46,19 +46,17 @@ func (v view) JournalRange(ctx context.Context, p store.Partition, from, last ui
 	return v.commits(ctx, store.UpTo(v.Store, last), board.BlockID(p.Index), from, last)
 }
 
-// commits yields a block's commits from one version up to last. unseen supplies those that the node has not seen yet.
+// commits yields a block's commits with the versions from through last. Up to the newest version that the node has
+// seen, it reads the cache and fills the gaps from the store. It reads all later commits from unseen.
 func (v view) commits(ctx context.Context, unseen store.Journals, block board.BlockID, from, last uint64) entries {
 	return func(yield func(store.JournalEntry, error) bool) {
-		next := max(from, 1)
-		for seen := min(last, v.cache.newestVersion(block)); next <= seen; next++ {
-			value := v.cache.commit(block, next)
-			if value == nil {
-				var err error
-				value, err = v.fill(ctx, block, next, min(seen, next+readCommitsMax-1))
-				if err != nil {
-					yield(store.JournalEntry{}, err)
-					return
-				}
+		next := max(from, 1) // a journal begins with version 1
+		seen := min(last, v.cache.newestVersion(block))
+		for ; next <= seen; next++ {
+			value, err := v.commit(ctx, block, next, seen)
+			if err != nil {
+				yield(store.JournalEntry{}, err)
+				return
 			}
 			if value == nil || !yield(store.JournalEntry{Version: next, Value: value}, nil) {
 				return
@@ -78,14 +76,19 @@ func (v view) commits(ctx context.Context, unseen store.Journals, block board.Bl
 	}
 }
 
-// fill reads some commits of a block into the cache, and returns the first. That is nil if the store lacks it.
-func (v view) fill(ctx context.Context, block board.BlockID, first, last uint64) (value []byte, _ error) {
-	for entry, err := range store.UpTo(v.Store, last).Journal(ctx, store.Block(block), first) {
+// commit returns one commit of a block, or nil if the store lacks it too.
+// If it has to ask the store, it also reads the following commits into the cache, at most up to the version seen.
+func (v view) commit(ctx context.Context, block board.BlockID, version, seen uint64) (value []byte, _ error) {
+	if cached := v.cache.commit(block, version); cached != nil {
+		return cached, nil
+	}
+	last := min(seen, version+readCommitsMax-1)
+	for entry, err := range store.UpTo(v.Store, last).Journal(ctx, store.Block(block), version) {
 		if err != nil {
 			return nil, err
 		}
 		v.keep(block, entry)
-		if entry.Version == first {
+		if entry.Version == version {
 			value = entry.Value
 		}
 	}
