@@ -33,7 +33,7 @@ func Digest(ctx context.Context, st store.Store) (uint64, error) {
 	for _, b := range blocks {
 		partitions = append(partitions, store.Block(b))
 	}
-	for n := range math.MaxUint8 + 1 {
+	for n := range math.MaxUint8 + 1 { // every partition of claims
 		partitions = append(partitions, store.Claims(uint8(n)))
 	}
 	var sum atomic.Uint64 // a sum does not depend on the order of the reads
@@ -70,7 +70,7 @@ func hashPartition(ctx context.Context, st store.Store, p store.Partition, hash 
 	for _, record := range state.Outbox {
 		fmt.Fprintln(hash, record.Ticket)
 	}
-	if p.Index == board.OpsShard {
+	if p.Index == board.OpsShard { // its rows are the jobs
 		return hashRows(ctx, st, p, hash)
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 )
 
 // This file finds out what the newest copy of a Periodic lacks, and whether that can wait for the interval.
+// A closing or a protection cannot wait. A copy that is sent early for such a change is an urgent copy.
 // It compares the store with the copy's manifest, so it also finds the changes of other nodes, dead or alive.
 
 const (
@@ -44,7 +45,7 @@ func (v versions) exceeds(other versions) bool {
 type coverage struct {
 	Versions versions `json:"versions"`
 	Digest   uint64   `json:"digest,string"` // see backup.Digest
-	// UrgentMs is when the newest urgent copy began, which may be this copy. So a new jobs node keeps the gap.
+	// UrgentMs is when the newest urgent copy began, which may be this copy. A new jobs node needs it for the gap.
 	UrgentMs int64 `json:"urgent_ms,omitempty"`
 }
 
@@ -66,11 +67,12 @@ func (p *Periodic) readCoverage(ctx context.Context, found *findings) (c coverag
 
 // changes is what Watch has seen in the store.
 type changes struct {
-	from, next versions // Watch has read the entries from the version from, up to but excluding next
+	from       versions // of the first entry that Watch has read in each journal
+	next       versions // of the first entry that Watch has not read yet
 	protection versions // of the newest protection in each journal, or 0
 	closing    uint64   // the version of the settings that last closed the board, or 0
-	isClosed   bool
-	placements uint64
+	isClosed   bool     // in the newest settings
+	placements uint64   // the number of all placements on the board
 }
 
 // Watch reads what has changed in the store since the newest copy, for Round and Status. One goroutine calls it about
@@ -81,7 +83,9 @@ func (p *Periodic) Watch(ctx context.Context) error {
 	if covers == nil {
 		return nil
 	}
-	if seen.next == (versions{}) || seen.from.exceeds(covers.Versions) { // at first, or after the loss of a copy
+	isFirstCall := seen.next == versions{}
+	hasLostCopy := seen.from.exceeds(covers.Versions) // an older copy is the newest now
+	if isFirstCall || hasLostCopy {
 		// Read the copy's last entries too, because they say whether the board was closed already.
 		seen = changes{from: covers.Versions, next: covers.Versions}
 	}
@@ -152,7 +156,8 @@ func (s *periodicState) lacks() (lacks Lacks) {
 // The tiles of a closed board count, because placements that were under way can arrive after the closing's copy.
 func (s *periodicState) lacksUrgentChange() bool {
 	lacks := s.lacks()
-	return lacks.Closing || lacks.Protections || s.changes.isClosed && lacks.Placements > 0
+	lacksLastTiles := s.changes.isClosed && lacks.Placements > 0
+	return lacks.Closing || lacks.Protections || lacksLastTiles
 }
 
 // isUrgentCopyDue reports whether a change calls for a copy before the interval has ended.

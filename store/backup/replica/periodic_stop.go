@@ -66,12 +66,16 @@ func (p *Periodic) LastRound(ctx context.Context, isClockRight bool) error {
 		err := p.sendUnlessCurrent(ctx, isClockRight)
 		isPermanent := errors.Is(err, bucket.ErrMisconfigured) || errors.Is(err, ErrEmptyBoard) ||
 			errors.Is(err, errBoardGone) || errors.Is(err, errHeldAtStop)
-		if err == nil || isPermanent || attempt == lastCopyAttempts || !worker.Sleep(ctx, lastCopyPause) {
+		if err == nil || isPermanent || attempt == lastCopyAttempts {
+			return err
+		}
+		if !worker.Sleep(ctx, lastCopyPause) {
 			return err
 		}
 	}
 }
 
+// sendUnlessCurrent is one attempt of LastRound.
 func (p *Periodic) sendUnlessCurrent(ctx context.Context, isClockRight bool) error {
 	before, err := p.check(ctx)
 	if err != nil {
@@ -103,7 +107,7 @@ func (p *Periodic) sendUnlessCurrent(ctx context.Context, isClockRight bool) err
 	return nil
 }
 
-// hasEveryChange reports whether the newest copy is whole, and has the store that current describes.
+// hasEveryChange reports whether the newest copy is whole, and was made from the store in its current state.
 func (f *findings) hasEveryChange(current coverage) bool {
 	return f.damage == nil && !f.isSuperseded && f.covers != nil && f.covers.Digest == current.Digest
 }
