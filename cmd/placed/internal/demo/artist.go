@@ -10,6 +10,10 @@ import (
 const (
 	// bannerRatio says that an artwork is a banner if it is this many times wider than high.
 	bannerRatio = 3
+	// captionedHeightMin is the height in tiles from which an artwork has room for a slogan below its sprite.
+	captionedHeightMin = 40
+	// dividedSideMin is the length in tiles from which a long area has room for two sprites.
+	dividedSideMin = 44
 	// spriteColours has the letters that the "*" of a sprite may stand for.
 	spriteColours = "rrobmgcp"
 	// textColours has the letters of the colours of texts.
@@ -39,17 +43,18 @@ func newArtist(random *rand.Rand) *artist {
 // invent returns a new artwork of a size.
 func (a *artist) invent(width, height int) pattern {
 	whole := board.Rect{Width: width, Height: height}
-	switch dice := a.random.IntN(20); {
+	roll := a.random.IntN(20) // of 20 artworks, 2 are landscapes, 1 is a fractal, 3 are flags, and the rest are sprites
+	switch {
 	case width >= bannerRatio*height:
 		return a.addSlogan(background(a.random, width, height), whole)
-	case dice < 2:
+	case roll < 2:
 		return landscape(a.random, width, height)
-	case dice < 3:
+	case roll < 3:
 		return fractal(a.random, width, height)
-	case dice < 6:
+	case roll < 6:
 		middle := board.Rect{X: width / 6, Y: height / 6, Width: width * 2 / 3, Height: height * 2 / 3}
 		return a.addSprite(flag(a.random, width, height), middle)
-	case dice < 12 && height >= 40:
+	case roll < 12 && height >= captionedHeightMin:
 		above := board.Rect{Width: width, Height: height * 3 / 4}
 		below := board.Rect{Y: above.Height, Width: width, Height: height - above.Height}
 		return a.addSlogan(a.addSprite(background(a.random, width, height), above), below)
@@ -59,7 +64,9 @@ func (a *artist) invent(width, height int) pattern {
 
 // addSprite puts a sprite into an area. It divides a long area, and puts a sprite into each part.
 func (a *artist) addSprite(below pattern, area board.Rect) pattern {
-	if 2*max(area.Width, area.Height) > 3*min(area.Width, area.Height) && max(area.Width, area.Height) >= 44 {
+	long, short := max(area.Width, area.Height), min(area.Width, area.Height)
+	isLong := 2*long > 3*short // more than 3:2
+	if isLong && long >= dividedSideMin {
 		first, second := cut(area, 0.5)
 		return a.addSprite(a.addSprite(below, first), second)
 	}

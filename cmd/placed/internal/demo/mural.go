@@ -26,6 +26,9 @@ const (
 	dividedTilesMin = 2500
 	// repaintedTilesMax is the size of the largest plot that the crowd repaints. A larger one would take too long.
 	repaintedTilesMax = 5000
+	// An area of this size, in tiles, may get a banner along its top.
+	bannerAreaSideMin  = 70
+	bannerAreaWidthMax = 250
 	// worksAtOnce is how many plots the crowd repaints at the same time.
 	worksAtOnce = 16
 )
@@ -59,6 +62,7 @@ func NewMural() *Mural {
 	middle := sunset()
 	left, top, right, bottom := middle.X, middle.Y, middle.X+middle.Width, middle.Y+middle.Height
 	m.plots = []*plot{middle}
+	// Four areas lie around the middle like the sails of a windmill.
 	m.divide(board.Rect{X: 0, Y: 0, Width: right, Height: top})
 	m.divide(board.Rect{X: right, Y: 0, Width: MuralSize - right, Height: bottom})
 	m.divide(board.Rect{X: left, Y: bottom, Width: MuralSize - left, Height: MuralSize - bottom})
@@ -88,10 +92,12 @@ func sunset() *plot {
 // divide cuts an area into plots of many sizes, and adds them to the mural.
 func (m *Mural) divide(area board.Rect) {
 	tiles := area.Width * area.Height
+	fitsBanner := min(area.Width, area.Height) >= bannerAreaSideMin && area.Width <= bannerAreaWidthMax
+	oneIn := func(n int) bool { return m.random.IntN(n) == 0 }
 	switch {
-	case tiles < dividedTilesMin, tiles <= plotTilesMax && m.random.IntN(4) == 0:
+	case tiles < dividedTilesMin, tiles <= plotTilesMax && oneIn(4):
 		m.plots = append(m.plots, &plot{Rect: area})
-	case area.Width >= 70 && area.Width <= 250 && area.Height >= 70 && m.random.IntN(5) == 0:
+	case fitsBanner && oneIn(5):
 		banner, rest := cutBelow(area, 10+area.Width/10)
 		m.plots = append(m.plots, &plot{Rect: banner})
 		m.divide(rest)

@@ -71,11 +71,11 @@ func shade(ramp string, step, steps, x, y int) byte {
 func flag(random *rand.Rand, width, height int) pattern {
 	colours := pick(random, tricolours)
 	return pick(random, []pattern{
-		func(x, _ int) byte { return colours[3*x/width] },
-		func(_, y int) byte { return colours[3*y/height] },
-		func(_, y int) byte { return colours[3*y/height] },
+		func(x, _ int) byte { return colours[3*x/width] },  // vertical stripes
+		func(_, y int) byte { return colours[3*y/height] }, // horizontal stripes
+		func(_, y int) byte { return colours[3*y/height] }, // again, so that they are twice as common
 		func(_, y int) byte { return rainbow[len(rainbow)*y/height] },
-		func(x, y int) byte {
+		func(x, y int) byte { // a Nordic cross with a border
 			fromCross := min(max(x-width/3, width/3-x), max(y-height/2, height/2-y))
 			return colours[2-min(2, 12*fromCross/min(width, height))]
 		},
@@ -86,6 +86,7 @@ func flag(random *rand.Rand, width, height int) pattern {
 func landscape(random *rand.Rand, width, height int) pattern {
 	sky, shore, phase := pick(random, ramps), height*3/4, 100*random.Float64()
 	sunX, sunY := width/4+random.IntN(width/2), height*2/5
+	// ridge returns the y of a skyline of two sine waves. A higher steepness gives lower and narrower mountains.
 	ridge := func(x int, steepness float64) int {
 		along := steepness*float64(x)/float64(height) + phase
 		return shore - int(float64(height)*(1.7+math.Sin(along)+0.4*math.Sin(2.7*along))/steepness)
@@ -94,9 +95,9 @@ func landscape(random *rand.Rand, width, height int) pattern {
 		switch {
 		case y >= shore:
 			return shade("cbB", y-shore, height-shore, x/4, y)
-		case y >= ridge(x, 17):
+		case y >= ridge(x, 17): // the near hills
 			return '#'
-		case y >= ridge(x, 9):
+		case y >= ridge(x, 9): // the far mountains
 			return 'u'
 		case math.Hypot(float64(x-sunX), float64(y-sunY)) < float64(height)/6:
 			return 'w'
