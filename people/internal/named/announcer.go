@@ -17,14 +17,14 @@ import (
 // hashBytes is the size of a hash in a journal. An entry is a list of hashes, each big-endian.
 const hashBytes = 8
 
-// announcer appends one entry at a time. That entry has the users of all callers who wait. Package gate limits their
-// number.
+// announcer writes users to the journals, one entry at a time. Each entry has the users of all callers who are waiting.
+// Package gate limits the number of those callers.
 //
 // Cassandra is slow if several nodes write to one partition. So an announcer that meets another node in its journal
 // moves on to the next journal. Up to store.NamedUsersJournals nodes soon have one each.
 type announcer struct {
 	store store.Store
-	turn  chan struct{} // a lock, with capacity 1. Its holder writes
+	turn  chan struct{} // a lock that a caller can stop waiting for. Only its holder writes to the store
 
 	// Only the holder of turn uses these two.
 	journal int    // the index of the journal to write to

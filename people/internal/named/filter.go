@@ -9,7 +9,7 @@ import (
 
 const (
 	// filterBits is the size of a filter: 8 MiB. A filter is never full, but it errs more often as it fills.
-	// With a million users, it wrongly has one in 90,000 of all others. With ten million, it has one in 25.
+	// With a million users, its rate of false positives is 1 in 90,000. With ten million, it is 1 in 25.
 	filterBits = 1 << 26
 	// bitsPerUser is how many bits each user sets.
 	bitsPerUser = 4

@@ -1,10 +1,10 @@
 // Package named keeps the set of users who may have a row with a name. Most players are anonymous, and have no such
 // row. With the set, a node knows that without a request to the store.
 //
-// The set may have too many users, which only costs reads. It has two sources:
+// The set may also have users without a row, which only costs reads. It has two sources:
 //
 //   - A node announces each user in a journal of store.NamedUsers, before it inserts their row. The others follow
-//     those journals. A crash between the two writes only leaves one user too many.
+//     those journals. A crash between the two writes only leaves a user in the set who has no row.
 //   - Each node scans the rows once after its start. That finds the rows which nobody has announced: those of older
 //     releases, and those that a restore has copied. So backups need not have the journals.
 //
@@ -28,7 +28,7 @@ import (
 const (
 	// UpdateEvery is how often to call Set.Update. A new name usually takes that long at most to show on other nodes.
 	UpdateEvery = 2 * time.Second
-	// TrustedFor is how long a set answers after it has read the journals. Then every user may have a row again.
+	// TrustedFor is how long a set stays valid after it has read the journals. Then MayHaveRow always returns true.
 	TrustedFor = 5 * time.Second
 
 	// Update pauses for pagePause after each pageItems rows or entries, which are one request to Cassandra.
@@ -66,7 +66,8 @@ func (s *Set) MayHaveRow(user board.UserID) bool {
 	h := hashOf(user)
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return !time.Now().Before(s.trustedUntil) || s.filter.mayHave(h)
+	isOutdated := !time.Now().Before(s.trustedUntil)
+	return isOutdated || s.filter.mayHave(h)
 }
 
 // Announce adds a user to the sets of all nodes. Insert the user's row only after it has succeeded.
@@ -86,7 +87,7 @@ func (s *Set) TakeAnnounced() bool { return s.announced.Swap(false) }
 // Update adds the users that the set lacks. The first call scans all rows. After an error, the next call continues.
 // Call Update only once every node that can insert a row announces it.
 //
-// If nobody has asked the set since the last call, Update lets it expire. So an idle node makes no requests.
+// If nobody has called MayHaveRow since the last call, the set expires. So an idle node makes no requests.
 func (s *Set) Update(ctx context.Context) error {
 	for ; s.scanned <= math.MaxUint8; s.scanned++ {
 		if err := s.scanRows(ctx, store.Claims(uint8(s.scanned))); err != nil {
@@ -127,7 +128,7 @@ func (s *Set) scanRows(ctx context.Context, p store.Partition) error {
 
 // readJournal adds the users of a journal's new entries. A starting node reads all entries, because the row of any
 // announced user may have been inserted after the scan. A row is inserted only after its announcement is confirmed, so
-// the cheaper read is enough.
+// it is enough to read the confirmed entries, which is cheaper than a linearizable read.
 func (s *Set) readJournal(ctx context.Context, n int) error {
 	for entry, err := range store.ConfirmedJournals(s.store).Journal(ctx, store.NamedUsers(n), s.versions[n]+1) {
 		if err != nil {
