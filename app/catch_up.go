@@ -31,7 +31,7 @@ func (s *Services) CatchUp(ctx context.Context) context.Context {
 		case <-waiting.Done():
 		}
 	}
-	return history.WithLatestJobs(ctx) // few requests need the jobs, so those read them later
+	return history.WithLatestJobs(ctx) // few requests need the jobs, so they are read on first use
 }
 
 // newRefreshers returns a refresher for each journal that a node keeps in memory, if other nodes can write to it.
@@ -55,7 +55,7 @@ type refresher struct {
 }
 
 // request returns a channel that closes when a read has ended that began after the call.
-// If the store is stuck, the channel is closed already.
+// If the running read has taken longer than catchUpWaitMax, the store is stuck, and the channel is closed already.
 func (r *refresher) request() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()

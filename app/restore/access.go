@@ -9,10 +9,10 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// This file reports who may see the target, and keeps a private board's need for a room code.
+// This file reports who may see the target, and keeps a private board behind a room code.
 // The other switches behind board.Access are settings, so setting_rules.go has their rules.
 
-// accessSwitches has all that decides who may see a board.
+// accessSwitches has everything that decides who may see a board.
 type accessSwitches struct {
 	settings    board.Settings
 	hasRoomCode bool
@@ -60,8 +60,8 @@ func (r *Report) setAccessOfBackup(ctx context.Context, unpacked store.Store) {
 	r.backupNeededRoomCode = switches.isPrivateWithRoomCode()
 }
 
-// keepAccess gives a private target a room code if it must not lose the need for one, and updates Report.Access.
-// It runs after the settings and the people have been kept.
+// keepAccess gives the target a new room code if strangers could otherwise see a board that used to need a code.
+// It also updates Report.Access. It runs after the settings and the people have been kept.
 func (k *keeper) keepAccess(ctx context.Context) error {
 	target, err := readAccessSwitches(ctx, k.target)
 	if err != nil {

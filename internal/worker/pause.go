@@ -44,14 +44,14 @@ func withPacer(ctx context.Context, w *Worker) context.Context {
 
 // pacer computes the pauses of one round. It is safe for concurrent use.
 type pacer struct {
-	frameNumber func() uint64
-	limit       time.Duration
+	frameNumber func() uint64 // Worker.YieldsTo
+	limit       time.Duration // Worker.YieldsFor
 
 	mu          sync.Mutex // guards the fields below
 	firstStepAt time.Time  // when the first step ended. A round may wait for hours before it has work
-	frame       uint64
-	frameSeenAt time.Time // when that number was new; zero until it changes
-	resumeAt    time.Time // when all steps so far have had their pauses
+	frame       uint64     // the frame number at the last step
+	frameSeenAt time.Time  // when that number was new; zero until it changes
+	resumeAt    time.Time  // when all steps so far have had their pauses
 }
 
 // pauseAfter records a step that has just ended, and returns how long its goroutine must pause.
@@ -72,6 +72,7 @@ func (p *pacer) pauseAfter(worked time.Duration) time.Duration {
 		return 0
 	}
 	worked = min(worked, stepMax)
+	// Each step books twice its duration, for the work and for an equal pause. Concurrent steps queue their bookings.
 	if began := now.Add(-worked); p.resumeAt.Before(began) {
 		p.resumeAt = began
 	}

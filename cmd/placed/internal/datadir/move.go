@@ -16,10 +16,10 @@ import (
 // refuses to serve that board.
 //
 // A Move does not mark a board that is in use. That happens during a trial move, and when an edge shares Dir with its
-// owner. Its methods log their failures.
+// owner. Move's methods log their failures.
 type Move struct {
 	Dir   string
-	Flags string // with which placed serves the other store
+	Flags string // the flags with which placed serves the other store
 	Log   *slog.Logger
 }
 

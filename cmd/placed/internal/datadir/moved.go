@@ -22,7 +22,7 @@ const movedFile = "MOVED"
 
 // mark is the content of movedFile. An empty file is the zero mark. Release 0.6.0 and a full disk leave such a file.
 type mark struct {
-	Flags string `json:"flags"` // with which placed serves the other store; "" if unknown
+	Flags string `json:"flags"` // the flags with which placed serves the other store; "" if unknown
 	// Final says that a person has changed the board in Cassandra. Otherwise this may have been a trial move.
 	Final bool `json:"final"`
 	// Served says that a node has since served the embedded board, so backups of that board must work.

@@ -15,7 +15,7 @@ import (
 // It also limits the last such check, at the stop. If that check fails, the embedded board opens with a warning.
 const moveCheckEvery = time.Second
 
-// markEmbeddedBoard records whether people play on the board in the data directory.
+// markEmbeddedBoard records whether the embedded board in the data directory is out of date.
 // It is the last step, so that a start that fails changes nothing.
 func (n *Node) markEmbeddedBoard(ctx context.Context) error {
 	dir := n.config.DataDir

@@ -11,7 +11,7 @@ import (
 // port is an address on which the node is going to listen.
 type port struct {
 	network, flag, address string
-	explain                func(flag, address string, err error) error
+	explain                func(flag, address string, err error) error // turns a failure to listen into advice
 }
 
 // checkPorts fails if the node cannot listen on one of its addresses. The listeners open only after the board exists.
