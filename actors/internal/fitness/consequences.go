@@ -10,7 +10,7 @@ import (
 type consequence struct {
 	finding Condition
 	lost    duty.Set        // the duties that the node gives up
-	kind    board.FaultKind // how the board's status names the fault; "" if the status does not report the finding
+	kind    board.FaultKind // how operators' messages name the fault; "" if no message reports the finding
 	label   string          // the label of the metric placed_not_ready; "" if the finding does not set the metric
 	detail  string          // continues a sentence whose subject is the node
 }
@@ -85,7 +85,7 @@ func (c Condition) Duties() duty.Set {
 }
 
 // Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
-// The address only fills in fault.Machine.
+// ClockJumped is never the main fault. The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
 	// A jump of the clock is a fault only if another node can take over. ClockOff is then set too, and reports it.
 	c &^= ClockJumped

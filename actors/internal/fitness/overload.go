@@ -41,7 +41,9 @@ func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Conditio
 	}
 	// The node keeps its work and its players, but stops showing what may be outdated.
 	postponed := found &^ silenceFaults
-	return postponed | RecordsLate | TilesStale.If(found.HasAny(CutOff))
+	// Of the silenceFaults, only CutOff costs duty.ShowTiles. If storeJudge has found TilesStale, postponed keeps it.
+	mayLackTiles := found.HasAny(CutOff)
+	return postponed | RecordsLate | TilesStale.If(mayLackTiles)
 }
 
 // Overloaded returns the resource for which most nodes of this side wait, or nil. own is this node's condition.

@@ -92,7 +92,8 @@ func (f *Facts) rivals() (rivals []OtherNode) {
 }
 
 // sideRank returns the highest rank of this node and its peers. It skips the peers that may not own, because the other
-// sides ignore those peers too. But a peer that is merely CutOff counts, because its rank may end that finding.
+// sides ignore those peers too. But a peer that is merely CutOff counts. With that peer's rank, this side may win,
+// and the peer may then own again.
 func (f *Facts) sideRank() rank {
 	highest := rankOf(f.Observed)
 	for _, peer := range f.Peers {
@@ -109,8 +110,10 @@ func mayOwn(c Condition) bool { return c.Duties().Has(duty.Own) }
 func (f *Facts) isRefused(last Condition) bool {
 	if len(f.otherNodes()) > 0 {
 		// Other nodes use this keyspace too, so only the key can be wrong. The node yields if an outsider serves with
-		// the right key. Peers do not count, because they have the same key as this node. A peer without KeyMismatch
-		// has just made that key the right one, with the flag --forget-session-key.
+		// the right key. Peers do not count, because they have the same key as this node.
+		//
+		// A node checks its key only at its start. So its KeyMismatch is outdated if a peer has since restarted with
+		// --forget-session-key, which makes their common key the right one.
 		return f.Observed.HasAny(KeyMismatch) && slices.ContainsFunc(f.Outsiders, servesWithRightKey)
 	}
 	// The node is alone in its keyspace, and cannot know which of two keyspaces is right.

@@ -47,7 +47,7 @@ type panicJudge struct {
 	lastPanics  int64 // Facts.Panics at the previous decision
 	streak      int   // how many decisions have seen new panics; FlappingMs without a panic resets it
 	recentPanic hold  // active for FlappingMs after a panic
-	panicking   hold  // active for panicHoldMs after a panic with which the streak is at its limit or above
+	panicking   hold  // active for panicHoldMs after each panic, once streak has reached panicStreakLimit
 }
 
 // judge returns Interrupted, Unstable and Crashing together, or none of them.

@@ -36,8 +36,8 @@ const (
 // what a moderator has hidden. If the store fails for all nodes, nothing can change, so all nodes keep showing the
 // board.
 type storeJudge struct {
-	failsOnlyHere  stopwatch // runs while reads or writes fail for this node, but the store works for a peer
-	silentOnlyHere stopwatch // runs while reads fail for this node, but the store works for a peer
+	failsOnlyHere  stopwatch // runs while reads or writes fail for this node, and some peer does not report NoStore
+	silentOnlyHere stopwatch // runs while reads fail for this node, and some peer confirms that the store works
 	settingsWait   settingsWait
 
 	noStore, recordsLate, recordsStale, tilesStale hold // each holds the finding of that name
@@ -51,19 +51,20 @@ func (j *storeJudge) symptom(f *Facts) Condition {
 // judge returns StoreLost, RecordsLate, RecordsStale and TilesStale, as far as they apply. last and lastMs are the
 // result and the time of the previous decision.
 func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
-	failsOnlyHereMs := j.failsOnlyHere.update(f.NowMs, f.storeFails() && f.anyPeerWithout(NoStore))
+	peerMayHaveStore := f.anyPeerWithout(NoStore) // includes peers of releases up to 0.5.0, which report nothing
+	failsOnlyHereMs := j.failsOnlyHere.update(f.NowMs, f.storeFails() && peerMayHaveStore)
 	storeLost := failsOnlyHereMs >= graceBeforeStoreLostMs(f, last)
 
 	// RecordsLate protects privacy, so it always comes after StoreGraceMs, even while StoreLost waits for longGraceMs.
-	peerHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
-	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerHasStore)
+	peerSurelyHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
+	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerSurelyHasStore)
 	lacksSettingsMs := j.settingsWait.update(f)
 	isBehind := silentOnlyHereMs >= StoreGraceMs || lacksSettingsMs >= StoreGraceMs
 	recordsLate := j.recordsLate.update(f.NowMs, isBehind, recordsLateHoldMs)
 
 	// RecordsStale has four causes.
 	// 1. The node cannot read, and has either lost the store or not yet caught up with earlier changes.
-	wasStale := j.recordsStale.isActive(lastMs)
+	wasStale := j.recordsStale.isActive(lastMs) // last lacks RecordsStale while overloadJudge postpones that fault
 	cannotCatchUp := f.storeIsSilent() && (storeLost || wasStale)
 	// 2. The node hears neither the store nor enough members, so it must assume that the others go on without it.
 	outOfTouch := f.StoreSilentMs > outOfTouchMs && f.hearsTooFewMembers()
@@ -82,7 +83,7 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 // graceBeforeStoreLostMs returns how long the store must fail only for this node before the node is StoreLost.
 func graceBeforeStoreLostMs(f *Facts, last Condition) int64 {
 	switch {
-	case last.HasAny(StoreLost): // the node has the fault already, and must not lose it through a longer grace
+	case last.HasAny(StoreLost): // a switch to the longer grace would end the fault while the store still fails
 		return StoreGraceMs
 	case last.HasAny(TimersLate): // the node lacks CPU time, so the store's answers may wait unread in its sockets
 		return longGraceMs
@@ -113,10 +114,12 @@ func (f *Facts) peersConfirmPublicBoard() bool {
 // the owner dies.
 func (f *Facts) hearsTooFewMembers() bool {
 	present := 1 + len(f.Peers) // including this node
+	isMinority := present < f.MissingMembers
+	isExactlyHalf := present == f.MissingMembers
 	if f.Edge {
-		return present < f.MissingMembers
+		return isMinority
 	}
-	return present <= f.MissingMembers
+	return isMinority || isExactlyHalf
 }
 
 func (f *Facts) storeIsSilent() bool { return f.StoreSilentMs > storeTimeoutMs }
