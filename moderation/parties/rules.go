@@ -14,11 +14,11 @@ const (
 	wholeBoard     = board.SideMax // one cell contains all tiles, so the distance does not matter
 )
 
-// Time gaps are measured in turns, so that the rules suit both fast and slow boards. A turn is the board's cooldown.
+// Time gaps are measured in cooldowns, so that the rules suit both fast and slow boards.
 const (
-	turnMinMs     = 5000 // replaces a shorter cooldown, because people need time to choose a tile
-	togetherTurns = 2    // people who place within this gap paint at the same time
-	pauseTurns    = 15   // the work on one drawing may pause for this long
+	cooldownMinMs     = 5000 // replaces a shorter cooldown, because people need time to choose a tile
+	togetherCooldowns = 2    // people who place within this gap paint at the same time
+	pauseCooldowns    = 15   // the work on one drawing may pause for this long
 )
 
 const (
@@ -51,7 +51,7 @@ type traits struct {
 // rulesFor returns the rules, the most reliable first.
 func rulesFor(spot Spot) []rule {
 	const anyTimeMs = math.MaxInt64
-	turnMs := max(spot.CooldownMs, turnMinMs)
+	cooldownMs := max(spot.CooldownMs, cooldownMinMs)
 	tilesBy, coloursBy := tallyByUser(spot.Changes)
 	always := func(placement) bool { return true }
 	noTraits := func(placement) traits { return traits{} }
@@ -69,7 +69,7 @@ func rulesFor(spot Spot) []rule {
 			appliesTo:           always,
 			traitsOf:            func(p placement) traits { return traits{colour: p.Colour} },
 			cellTiles:           smallCellTiles,
-			withinMs:            pauseTurns * turnMs,
+			withinMs:            pauseCooldowns * cooldownMs,
 			needsSimilarColours: true,
 		},
 		{
@@ -84,21 +84,21 @@ func rulesFor(spot Spot) []rule {
 			appliesTo: func(p placement) bool { return tilesBy[p.User] <= fewTiles },
 			traitsOf:  noTraits,
 			cellTiles: smallCellTiles,
-			withinMs:  togetherTurns * turnMs,
+			withinMs:  togetherCooldowns * cooldownMs,
 		},
 		{
 			// Several people spray random colours over a drawing.
 			appliesTo: func(p placement) bool { return p.origin.onPaintedTile && len(coloursBy[p.User]) > fewColours },
 			traitsOf:  noTraits,
 			cellTiles: smallCellTiles,
-			withinMs:  togetherTurns * turnMs,
+			withinMs:  togetherCooldowns * cooldownMs,
 		},
 		{
 			// A vandal signs up as a new user for every tile, from one network, and paints in several places.
 			appliesTo: func(p placement) bool { return tilesBy[p.User] == 1 && spot.Networks[p.User] != "" },
 			traitsOf:  func(p placement) traits { return traits{network: spot.Networks[p.User], colour: p.Colour} },
 			cellTiles: wholeBoard,
-			withinMs:  togetherTurns * turnMs,
+			withinMs:  togetherCooldowns * cooldownMs,
 		},
 	}
 }
