@@ -55,8 +55,9 @@ type Party struct {
 // tiles close to the lead.
 func Split(spot Spot) []Party {
 	sets := joinPlacements(spot)
+	all := sets.finish() // fills in each set's changes, which the next steps read
 	leadSet := sets.setOf[slices.Index(spot.Changes, spot.Lead)]
-	others := setsNearby(sets.finish(), leadSet, spot.Lead.Tile)
+	others := setsNearby(all, leadSet, spot.Lead.Tile)
 	return toParties(append([]*set{leadSet}, others...))
 }
 

@@ -44,13 +44,13 @@ func toPlacements(changes []board.TileChange) []placement {
 	return placements
 }
 
-// paintsOverPrevious reports whether p has replaced another person's colour, which the previous placement had set.
+// paintsOverPrevious reports whether p has painted over the previous placement on its tile.
 func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// TileChange.Covers says that p has replaced another person's colour. That is usually the previous placement's
-	// colour. But a moderator may have changed the tile in between, and such edits are not among the placements.
-	// If p has the same colour as the previous placement, p has painted over such an edit instead.
-	return p.Covers && placements[p.previous].Colour != p.Colour
+	// Covers says that p has replaced another person's colour. But that colour may come from a moderator's edit, and
+	// such edits are not among the placements. If p repeats the previous placement's colour, p has covered an edit.
+	repeatsColour := placements[p.previous].Colour == p.Colour
+	return p.Covers && !repeatsColour
 }

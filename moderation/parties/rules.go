@@ -22,7 +22,7 @@ const (
 )
 
 const (
-	// fewTiles is the most placements that are too few to be a drawing by themselves.
+	// fewTiles is the limit for "only a few tiles". A drawing needs more placements than this.
 	fewTiles = 5
 	// fewColours is the most colours that one person usually needs for a drawing.
 	fewColours = 5
