@@ -9,13 +9,15 @@ import (
 	"github.com/placed-board/placed/actors/user"
 )
 
-// Whatever the clocks say, the nodes that keep serving agree closely enough for exact cooldowns (I1), and somebody keeps serving.
+// Whatever the clocks say, the nodes that keep serving agree closely enough for exact cooldowns (I1),
+// and somebody keeps serving.
 func TestServingNodesAgreeOnTheTime(t *testing.T) {
 	check := func(t interface{ Fatalf(string, ...any) }, clocks []int64) {
 		slices.Sort(clocks)
 		serving := slices.DeleteFunc(slices.Clone(clocks), func(own int64) bool { return isOutlier(own, clocks) })
 		allAgree := clocks[len(clocks)-1]-clocks[0] <= user.MaxClockSkewMs
-		if len(serving) == 0 || serving[len(serving)-1]-serving[0] > user.MaxClockSkewMs || allAgree && len(serving) != len(clocks) {
+		if len(serving) == 0 || serving[len(serving)-1]-serving[0] > user.MaxClockSkewMs ||
+			allAgree && len(serving) != len(clocks) {
 			t.Fatalf("of the clocks %v, these keep serving: %v", clocks, serving)
 		}
 	}

@@ -36,35 +36,53 @@ func TestDecide(t *testing.T) {
 		"an edge of a private board without its owner": {
 			Facts{Edge: true, StoreSilentMs: hour, Private: true, Peers: []OtherNode{edge(0, 0)}}, outdated | duty.Own,
 		},
-		"an edge whose clock is 2 s off":     {Facts{Edge: true, Peers: []OtherNode{owner(2000)}}, 0},
-		"an edge whose clock is an hour off": {Facts{Edge: true, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"an edge whose clock is 2 s off": {Facts{Edge: true, Peers: []OtherNode{owner(2000)}}, 0},
+		"an edge whose clock is an hour off": {
+			Facts{Edge: true, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles,
+		},
 		"edges that agree against the owner": {Facts{Edge: true, Peers: []OtherNode{owner(hour), edge(0, 0)}}, 0},
 		"the later of two clocks":            {Facts{Peers: []OtherNode{owner(-hour)}}, duty.Plan},
 		"the earlier of two clocks":          {Facts{Peers: []OtherNode{owner(hour)}}, 0},
 		"a clock that is 1 s off": {
 			Facts{Peers: []OtherNode{owner(1000), owner(1000)}}, duty.Own | duty.Plan,
 		},
-		"the store outvotes one of two clocks":        {Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles},
+		"the store outvotes one of two clocks": {
+			Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(hour)}}, duty.All &^ duty.ShowTiles,
+		},
 		"two clocks outvote the store":                {Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(0)}}, 0},
 		"a single node and a store with another time": {Facts{StoreSkewMs: hour}, 0},
 		"one of two nodes that hears nothing":         {Facts{StoreSilentMs: hour, MissingMembers: 1}, outdated},
-		"an older release has not noticed the outage": {Facts{StoreSilentMs: hour, Peers: []OtherNode{{Address: "a"}}}, 0},
-		"only writes fail":                            {Facts{WritesFail: true, Peers: []OtherNode{owner(0)}}, duty.Own | duty.TakePlayers},
-		"a first node with the wrong keyspace":        {Facts{ForeignClusterSize: 2}, duty.TakePlayers},
-		"a lone node that refuses one other":          {Facts{ForeignClusterSize: 1}, 0},
+		"an older release has not noticed the outage": {
+			Facts{StoreSilentMs: hour, Peers: []OtherNode{{Address: "a"}}}, 0,
+		},
+		"only writes fail": {
+			Facts{WritesFail: true, Peers: []OtherNode{owner(0)}}, duty.Own | duty.TakePlayers,
+		},
+		"a first node with the wrong keyspace": {Facts{ForeignClusterSize: 2}, duty.TakePlayers},
+		"a lone node that refuses one other":   {Facts{ForeignClusterSize: 1}, 0},
 		"a node without processor time": {
 			Facts{TimerLag: always(600), Peers: []OtherNode{owner(0), owner(0)}}, outdated | duty.Own,
 		},
 		"a node that is refused at its start": {Facts{LockedOut: true}, duty.All &^ duty.Write},
-		"a node that a wrong node refuses":    {Facts{InCluster: true, LockedOut: true, Outsiders: rivals(KeyMismatch)}, 0},
-		"a wrong key beside a right one":      {Facts{Observed: KeyMismatch | BehindBalancer, InCluster: true, Outsiders: rivals(0)}, duty.All &^ duty.Write},
-		"a peer has adopted the common key":   {Facts{Observed: KeyMismatch, Peers: rivals(0)}, 0},
+		"a node that a wrong node refuses": {
+			Facts{InCluster: true, LockedOut: true, Outsiders: rivals(KeyMismatch)}, 0,
+		},
+		"a wrong key beside a right one": {
+			Facts{Observed: KeyMismatch | BehindBalancer, InCluster: true, Outsiders: rivals(0)},
+			duty.All &^ duty.Write,
+		},
+		"a peer has adopted the common key": {Facts{Observed: KeyMismatch, Peers: rivals(0)}, 0},
 		"a slow node beside spare nodes": {
-			Facts{TimerLag: always(600), Peers: []OtherNode{owner(0), owner(0)}, Outsiders: slices.Repeat(rivals(CutOff), 3)},
+			Facts{
+				TimerLag: always(600), Peers: []OtherNode{owner(0), owner(0)},
+				Outsiders: slices.Repeat(rivals(CutOff), 3),
+			},
 			outdated | duty.Own,
 		},
-		"all have another key":                    {Facts{Observed: KeyMismatch, Peers: rivals(KeyMismatch)}, 0},
-		"players, and a larger side without any":  {Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0},
+		"all have another key": {Facts{Observed: KeyMismatch, Peers: rivals(KeyMismatch)}, 0},
+		"players, and a larger side without any": {
+			Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0,
+		},
 		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
 		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
 		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
@@ -72,8 +90,10 @@ func TestDecide(t *testing.T) {
 		"a late node misses its late peers": {
 			Facts{TimerLag: always(400), Outsiders: rivals(Lagging | TimersLate)}, duty.ShowTiles | duty.ShowRecords,
 		},
-		"a busy node":             {Facts{TimerLag: always(400), Peers: []OtherNode{owner(0), owner(0)}}, 0},
-		"all lack processor time": {Facts{TimerLag: always(600), Peers: []OtherNode{edge(0, Lagging), edge(0, Lagging)}}, 0},
+		"a busy node": {Facts{TimerLag: always(400), Peers: []OtherNode{owner(0), owner(0)}}, 0},
+		"all lack processor time": {
+			Facts{TimerLag: always(600), Peers: []OtherNode{edge(0, Lagging), edge(0, Lagging)}}, 0,
+		},
 		"a larger side that is stopping": {
 			Facts{Outsiders: []OtherNode{{Condition: Draining, Side: []string{"a", "b"}}}}, 0,
 		},

@@ -111,7 +111,8 @@ func TestSomeNodeBehindTheBalancerServes(t *testing.T) {
 func TestStrayNodeKeepsYielding(t *testing.T) {
 	for name, c := range map[string]struct{ before, after Facts }{
 		"a wrong --join": {
-			Facts{Outsiders: []OtherNode{{Side: []string{"b", "c"}}}}, Facts{Outsiders: []OtherNode{{Side: []string{"b"}}}},
+			Facts{Outsiders: []OtherNode{{Side: []string{"b", "c"}}}},
+			Facts{Outsiders: []OtherNode{{Side: []string{"b"}}}},
 		},
 		"a wrong keyspace": {Facts{ForeignClusterSize: 2}, Facts{ForeignClusterSize: 1}},
 	} {

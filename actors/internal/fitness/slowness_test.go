@@ -64,7 +64,8 @@ func TestSharedOverloadIsNobodysFault(t *testing.T) {
 				}
 				got := f.Overloaded(found)
 				isCalm := second < 10 || second > 80
-				if isCalm && got != nil || second == 40 && c.named != "" && !slices.Equal(got, []board.Resource{c.named}) {
+				if isCalm && got != nil ||
+					second == 40 && c.named != "" && !slices.Equal(got, []board.Resource{c.named}) {
 					t.Fatalf("%s, seed %d, second %d: the status calls %q overloaded", name, seed, second, got)
 				}
 			})
@@ -82,7 +83,8 @@ func TestOneSlowNodeIsNoOverload(t *testing.T) {
 		}
 		playOverload(1, 3, delays, func(second, node int, f *Facts, found Condition) {
 			if second >= 16 && second < 70 && found.HasAny(Slow) != (node == 0) || f.Overloaded(found) != nil {
-				t.Fatalf("second %d: node %d may %q, and calls %q overloaded", second, node, found.Duties(), f.Overloaded(found))
+				t.Fatalf("second %d: node %d may %q, and calls %q overloaded",
+					second, node, found.Duties(), f.Overloaded(found))
 			}
 		})
 	}
