@@ -21,7 +21,8 @@ func (c *canvas) put(kind string, person, x, y, colour int) {
 	user, tile := board.UserID(fmt.Sprint(kind, person)), board.Point{X: x, Y: y}
 	below, isPainted := c.shown[tile]
 	change := board.TileChange{
-		Tile: tile, User: user, AtMs: int64(len(c.Changes)) * c.stepMs, Colour: board.Colour(colour), Before: below.Colour,
+		Tile: tile, User: user, AtMs: int64(len(c.Changes)) * c.stepMs,
+		Colour: board.Colour(colour), Before: below.Colour,
 	}
 	change.Covers = isPainted && below.User != user && below.Colour != change.Colour
 	c.Changes, c.shown[tile], c.Networks[user] = append(c.Changes, change), change, kind
