@@ -99,8 +99,8 @@ func isOutlier(own int64, clocks []int64) bool {
 	case fromMiddle > limit:
 		return true
 	}
-	// Between those two distances, the clock is an outlier only if it is too far from a clock on the other side of the
-	// middle. Clocks that are themselves beyond the limit do not count.
+	// Between those two distances, the clock is an outlier only if it is more than the limit away from another clock.
+	// A clock that is more than the limit away from the middle does not count, because it is an outlier itself.
 	return slices.ContainsFunc(clocks, func(other int64) bool {
 		isWithinLimit := abs(other-middle) <= limit
 		return isWithinLimit && abs(other-own) > limit

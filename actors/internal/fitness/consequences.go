@@ -58,6 +58,7 @@ var consequences = []consequence{
 	{finding: RecordsLate, lost: duty.ShowRecords},
 	{finding: TilesStale, lost: duty.ShowTiles},
 	{
+		// Only EachNotReady uses this row's kind and detail. Fault skips the row.
 		finding: ClockJumped, lost: duty.Plan, kind: board.FaultClock, label: "leapt",
 		detail: "has a clock that leapt ahead, and is not trusted yet: check its time service",
 	},

@@ -11,12 +11,15 @@ type Facts struct {
 	// The node itself.
 	NowMs     int64 // from a monotonic clock
 	Address   string
-	InCluster bool      // the node gossips, though it may have no peers at the moment
-	Edge      bool      // the node is an edge
-	SoleOwner bool      // the node is a sole owner, so no other node can take over
-	Observed  Condition // the findings that need no judgement, such as Loading and HasPlayers
-	TimerLag  Delays    // how late the node's timers fire; they are late if the node lacks CPU time
-	Panics    int64     // how often an actor has panicked since the start
+	InCluster bool   // the node gossips, though it may have no peers at the moment
+	Edge      bool   // the node is an edge
+	SoleOwner bool   // the node is a sole owner, so no other node can take over
+	TimerLag  Delays // how late the node's timers fire; they are late if the node lacks CPU time
+	Panics    int64  // how often an actor has panicked since the start
+
+	// Observed has the findings that the caller sets, because they need no comparison with other nodes: Joining,
+	// Loading, Draining, ClockJumped, BehindBalancer, HasPlayers, KeyMismatch and Full. Decide finds all others.
+	Observed Condition
 
 	// The store. The node probes it with a call every second.
 	StoreSilentMs   int64  // the time since the store last answered a probe

@@ -14,7 +14,8 @@ import (
 // wins. With equal ranks, the larger side wins. The losers are CutOff. If the sizes are equal too, both sides go on
 // working, but only the side with the lowest address takes players.
 //
-// No side loses against a side that is CutOff. So all sides never stay CutOff together.
+// A node that is CutOff may not own, so Facts.rivals leaves it out, and no side loses against it. If all sides are
+// CutOff at once, they therefore have no rivals, and the contest starts again.
 type sideJudge struct {
 	cutOff hold // keeps CutOff until the node has fetched the tiles that it has missed
 }

@@ -55,16 +55,18 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 	failsOnlyHereMs := j.failsOnlyHere.update(f.NowMs, f.storeFails() && peerMayHaveStore)
 	storeLost := failsOnlyHereMs >= graceBeforeStoreLostMs(f, last)
 
-	// RecordsLate protects privacy, so it always comes after StoreGraceMs, even while StoreLost waits for longGraceMs.
+	// RecordsLate protects privacy, so it waits only for StoreGraceMs, even if StoreLost waits for longGraceMs.
 	peerSurelyHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
 	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerSurelyHasStore)
 	lacksSettingsMs := j.settingsWait.update(f)
 	isBehind := silentOnlyHereMs >= StoreGraceMs || lacksSettingsMs >= StoreGraceMs
 	recordsLate := j.recordsLate.update(f.NowMs, isBehind, recordsLateHoldMs)
 
+	// wasStale comes from the hold and not from last, because overloadJudge may have removed RecordsStale from last.
+	wasStale := j.recordsStale.isActive(lastMs)
+
 	// RecordsStale has four causes.
 	// 1. The node cannot read, and has either lost the store or not yet caught up with earlier changes.
-	wasStale := j.recordsStale.isActive(lastMs) // last lacks RecordsStale while overloadJudge postpones that fault
 	cannotCatchUp := f.storeIsSilent() && (storeLost || wasStale)
 	// 2. The node hears neither the store nor enough members, so it must assume that the others go on without it.
 	outOfTouch := f.StoreSilentMs > outOfTouchMs && f.hearsTooFewMembers()
