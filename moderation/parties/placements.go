@@ -49,8 +49,9 @@ func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// Covers says that p has replaced another person's colour. But that colour may come from a moderator's edit, and
-	// such edits are not among the placements. If p repeats the previous placement's colour, p has covered an edit.
+	// board.TileChange.Covers says that p has replaced another person's colour. But that colour may come from a
+	// moderator's edit, and such edits are not among the placements. If p repeats the previous placement's colour,
+	// p has replaced an edit.
 	repeatsColour := placements[p.previous].Colour == p.Colour
 	return p.Covers && !repeatsColour
 }

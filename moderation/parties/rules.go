@@ -22,7 +22,7 @@ const (
 )
 
 const (
-	// fewTiles is the limit for "only a few tiles". A drawing needs more placements than this.
+	// fewTiles is the most tiles that one person usually places as part of a crowd.
 	fewTiles = 5
 	// fewColours is the most colours that one person usually needs for a drawing.
 	fewColours = 5

@@ -99,8 +99,9 @@ func areRivals(a, b *set) bool { return a.covers(b) || b.covers(a) }
 // The overlap is the sum, over all colours, of the smaller of the two shares. For example, a set is 80% red and 20%
 // white, and another set is 30% red and 70% white. They overlap by 30% + 20% = 50%, so they count as different.
 func haveDifferentColours(a, b *set) bool {
-	if min(a.size(), b.size()) <= fewTiles {
-		return false // such a small set says nothing about the colours of its drawing
+	const smallSetSize = 5 // a set of up to this size says nothing about the colours of its drawing
+	if min(a.size(), b.size()) <= smallSetSize {
+		return false
 	}
 	// All shares are fractions with this common denominator, so that nothing is rounded.
 	denominator := a.size() * b.size()
