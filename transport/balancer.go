@@ -35,7 +35,7 @@ func (h *health) answerBalancer(w http.ResponseWriter, r *http.Request, readines
 		status = http.StatusNotFound // HAProxy then sends no new players, but keeps the open connections
 	case !h.duties().Has(duty.TakePlayers):
 		status = http.StatusServiceUnavailable
-	case !h.duties().Has(duty.TakeNewcomers):
+	case !h.duties().Has(duty.TakeNewConnections):
 		status = http.StatusNotFound
 	}
 	return httpjson.Write(w, status, readiness)

@@ -73,7 +73,7 @@ func TestBalancerCheck(t *testing.T) {
 		h.fake.ready = board.Readiness{Reasons: []string{"store: down for all"}}
 		wantStatus(t, "for programs", h.do("GET", readyzPath, ""), 503)
 		wantStatus(t, "no node is better", h.do("GET", balancerCheck, ""), 200)
-		h.fake.lostDuties.Store(uint32(duty.TakeNewcomers))
+		h.fake.lostDuties.Store(uint32(duty.TakeNewConnections))
 		wantStatus(t, "another node has room", h.do("GET", balancerCheck, ""), 404)
 		h.fake.lostDuties.Store(uint32(duty.TakePlayers))
 		wantStatus(t, "another node is better", h.do("GET", balancerCheck, ""), 503)

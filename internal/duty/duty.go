@@ -21,12 +21,12 @@ const (
 	ShowRecords
 	// TakePlayers is to pass the load balancer's health check.
 	TakePlayers
-	// TakeNewcomers is to ask the load balancer for new connections, and not only to keep the open ones.
+	// TakeNewConnections is to ask the load balancer for new connections, and not only to keep the open ones.
 	// It counts only together with TakePlayers.
-	TakeNewcomers
+	TakeNewConnections
 
 	// All are the duties of a healthy node.
-	All = Own | Plan | Write | ShowTiles | ShowRecords | TakePlayers | TakeNewcomers
+	All = Own | Plan | Write | ShowTiles | ShowRecords | TakePlayers | TakeNewConnections
 )
 
 // Has reports whether the set has all the given duties.
@@ -38,7 +38,7 @@ func (s Set) SendsViewersAway() bool { return !s.Has(ShowTiles) && !s.Has(TakePl
 
 // String lists the duties, for the log.
 func (s Set) String() string {
-	all := []string{"own", "plan", "write", "show tiles", "show records", "take players", "take newcomers"}
+	all := []string{"own", "plan", "write", "show tiles", "show records", "take players", "take new connections"}
 	var names []string
 	for i, name := range all {
 		if s.Has(1 << i) {

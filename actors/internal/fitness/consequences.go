@@ -24,7 +24,7 @@ var consequences = []consequence{
 	{finding: Joining, lost: duty.Own | duty.Plan},
 	{finding: Loading, lost: duty.TakePlayers},
 	{finding: Draining, lost: duty.Own | duty.TakePlayers},
-	{finding: Overflowing, lost: duty.TakeNewcomers},
+	{finding: Overflowing, lost: duty.TakeNewConnections},
 	{
 		finding: Refused, lost: duty.TakePlayers, kind: board.FaultRefused, label: "cut",
 		detail: "has another key or board than the other nodes: " +
@@ -67,7 +67,7 @@ var consequences = []consequence{
 		detail: "has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
-	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewcomers},
+	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewConnections},
 	{
 		finding: ClockLeads, lost: duty.Plan, kind: board.FaultClock,
 		detail: "has a clock that is ahead of the only other node: check the time service on both",

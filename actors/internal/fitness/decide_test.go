@@ -83,7 +83,7 @@ func TestDecide(t *testing.T) {
 		"players, and a larger side without any": {
 			Facts{InCluster: true, Observed: HasPlayers, Outsiders: rivals(0)}, 0,
 		},
-		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewcomers},
+		"a full node":                             {Facts{Observed: Full, Peers: rivals(0)}, duty.TakeNewConnections},
 		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
 		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
 		"only a node without a balancer has room": {Facts{Observed: Full | BehindBalancer, Peers: rivals(0)}, 0},

@@ -23,7 +23,7 @@
 //   - A duty is something that a node does for its board. Package duty lists them all.
 //   - To own (duty.Own) is to run some of the shards, which hold the users, and the regions, which hold the tiles.
 //   - To take players (duty.TakePlayers) is to pass the load balancer's health check.
-//   - To take newcomers (duty.TakeNewcomers) is to ask the load balancer for new connections, from any player.
+//   - To take new connections (duty.TakeNewConnections) is to ask the load balancer to send more players.
 //     A node without this duty keeps its open connections.
 //   - A plan (duty.Plan) is a change of the settings that is scheduled for a certain time.
 //   - Tiles (duty.ShowTiles) are the live board, which a node gets from its peers.
