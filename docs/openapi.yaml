@@ -13,7 +13,7 @@ info:
     A stranger's browser that opens another page than the index is redirected there.
     Pages of `--allowed-origins` get CORS headers and preflights, as bots.md describes.
     In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
-    "Counts as ten requests" refers to the rate limit per address.
+    "Counts as ten requests" refers to the rate limit per address (bots.md).
     Each node counts the rate limits by itself, except the limit of reports.
     The routes of the desk and of operators see every change that any node has confirmed (cluster-reference.md).
 
@@ -423,7 +423,7 @@ paths:
     get:
       tags: [board]
       operationId: getArchiveList
-      summary: A page with links to the finished events that are not hidden
+      summary: A page with links to the atlases of the finished events that are not hidden
       responses:
         "200":
           description: The page.
@@ -435,7 +435,7 @@ paths:
     get:
       tags: [board]
       operationId: getArchivePage
-      summary: The page of a finished event, or of the current one while it is closed
+      summary: The atlas of a finished event, or of the current one while it is closed
       description: The answer is 503 busy while the node makes the page's files.
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -460,7 +460,7 @@ paths:
       summary: The board's public configuration
       responses:
         "200":
-          description: Settings and limits.
+          description: The settings, and the limits of the websocket.
           headers: {Cache-Control: {schema: {enum: ["public, max-age=1", "private, no-cache"]}}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Config"}}
@@ -530,7 +530,7 @@ paths:
       description: >-
         The Idempotency-Key is the placement's nonce: 16 hexadecimal digits, or other printable ASCII text, which is hashed.
         A retry with the same key is safe until the user's next placement, or always if it names a turn.
-        After 503 unknown, retry with the same key. Without a key, each request is a new placement, and the `detail` of 503 unknown names a key for the retry.
+        503 unknown means that the node cannot tell yet whether the placement was saved: retry with the same key. Without a key, each request is a new placement, and the `detail` of 503 unknown names a key for the retry.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 128}}
@@ -1646,7 +1646,7 @@ paths:
       tags: [operators]
       operationId: adminPostFinishedEvent
       summary: Correct a finished event's title, hide the event, or show it again
-      description: A hidden event's page and its past boards answer 404. A field that is left out stays as it is.
+      description: A hidden event's atlas and its past boards answer 404. A field that is left out stays as it is.
       security: [{admin: []}]
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -1664,7 +1664,7 @@ paths:
     get:
       tags: [operators]
       operationId: adminGetFinishedEventFile
-      summary: A file of a finished event's page, even if the event is hidden
+      summary: A file of a finished event's atlas, even if the event is hidden
       security: [{admin: []}]
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -2917,7 +2917,7 @@ paths:
       tags: [desk]
       operationId: deskPostFinishedEvent
       summary: Correct a finished event's title, hide the event, or show it again (host)
-      description: A hidden event's page and its past boards answer 404. A field that is left out stays as it is.
+      description: A hidden event's atlas and its past boards answer 404. A field that is left out stays as it is.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -2933,7 +2933,7 @@ paths:
     get:
       tags: [desk]
       operationId: deskGetFinishedEventFile
-      summary: A file of a finished event's page, even if the event is hidden (moderator)
+      summary: A file of a finished event's atlas, even if the event is hidden (moderator)
       security: [{cookie: []}, {token: []}]
       parameters:
         - {name: event, in: path, required: true, schema: {type: integer, minimum: 1}}
@@ -3761,8 +3761,8 @@ components:
       properties:
         first_ms: {type: integer, format: int64, description: Time of the first placement in Unix milliseconds.}
         last_ms: {type: integer, format: int64, description: Time of the last placement in Unix milliseconds.}
-        event: {type: integer, description: "The number of the current event. While the board is closed, its page is under /archive."}
-        previous_event: {type: integer, description: "The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement."}
+        event: {type: integer, description: "The number of the current event. While the board is closed, its atlas is under /archive/."}
+        previous_event: {type: integer, description: "The number of the last finished event, whose atlas is under /archive/. Omitted if it is hidden, and once the current event has a placement."}
     SignedIn:
       type: object
       required: [user, anonymous, token, expires_ms]
@@ -4231,7 +4231,7 @@ components:
         user: {$ref: "#/components/schemas/UserName"}
         display_name: {$ref: "#/components/schemas/DisplayName"}
         at_ms: {type: integer, format: int64, description: Unix milliseconds.}
-        kind: {type: string, enum: [user, clear, rollback, restore, import, stamp]}
+        kind: {type: string, enum: [user, clear, rollback, restore, import, stamp], description: "restore is reserved, and never sent."}
         sequence: {type: integer, description: The placement's sequence number in its chunk.}
         painter: {allOf: [{$ref: "#/components/schemas/HistoryItem"}], description: "If the kind is rollback, the player's placement that the tile shows again."}
         group: {allOf: [{$ref: "#/components/schemas/GroupLabel"}], description: "The listed group that the painter follows, if its picture has this tile in this colour."}
@@ -4347,7 +4347,7 @@ components:
         user: {type: string, description: Always "moderator" for every kind but user and import.}
         display_name: {$ref: "#/components/schemas/DisplayName"}
         at_ms: {type: integer, format: int64, description: Unix milliseconds.}
-        kind: {type: string, enum: [user, clear, rollback, restore, import, stamp]}
+        kind: {type: string, enum: [user, clear, rollback, restore, import, stamp], description: "restore is reserved, and never sent."}
         sequence: {type: integer, description: The placement's sequence number in its chunk.}
         hidden: {type: boolean, description: "Only the staff sees this placement. It was rolled back, or a rollback wrote it."}
     Me:
@@ -4373,7 +4373,7 @@ components:
         x: {type: integer}
         y: {type: integer}
         colour: {type: integer, minimum: 0, maximum: 255}
-        turn: {type: integer, minimum: 0, description: "If 0 or absent, the user's next turn. A turn numbers a user's placements, from 1."}
+        turn: {type: integer, minimum: 0, description: "The number of this placement among the user's, from 1. With it, a late retry cannot place the tile again. If 0 or absent, the user's next turn."}
     Placed:
       type: object
       required: [verdict, x, y, colour, turn, nonce, wait_ms]
@@ -4468,7 +4468,7 @@ components:
         title: {type: string}
         start_ms: {type: integer, format: int64, description: When the event before it ended; 0 for the first.}
         end_ms: {type: integer, format: int64}
-        path: {type: string, description: "Of its page, relative to the board's."}
+        path: {type: string, description: "Of its atlas, relative to the board's."}
         x: {type: integer, description: The left edge of its picture. Absent unless the event had an open area.}
         y: {type: integer}
         width: {type: integer, description: Of all that the board showed between the event's first tile and its closing.}
@@ -4489,7 +4489,7 @@ components:
       additionalProperties: false
       properties:
         number: {type: integer}
-        placements: {type: integer, description: "Those that would leave the event's page, or return to it. 0 if only a stamp or a clear would."}
+        placements: {type: integer, description: "Those that would leave the event's atlas, or return to it. 0 if only a stamp or a clear would."}
         left_out: {type: boolean, description: "The event stays as it is, although the requested period reaches into it."}
     Painters:
       type: object

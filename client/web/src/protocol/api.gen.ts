@@ -9,9 +9,9 @@ export type PastSpan = {
     readonly first_ms: number;
     /** @description Time of the last placement in Unix milliseconds. */
     readonly last_ms: number;
-    /** @description The number of the current event. While the board is closed, its page is under /archive. */
+    /** @description The number of the current event. While the board is closed, its atlas is under /archive/. */
     readonly event?: number;
-    /** @description The number of the last finished event, whose page is under /archive. Omitted if it is hidden, and once the current event has a placement. */
+    /** @description The number of the last finished event, whose atlas is under /archive/. Omitted if it is hidden, and once the current event has a placement. */
     readonly previous_event?: number;
 };
 export type SignedIn = {
@@ -417,7 +417,10 @@ export type TileDetails = {
     readonly display_name?: DisplayName;
     /** @description Unix milliseconds. */
     readonly at_ms?: number;
-    /** @enum {string} */
+    /**
+     * @description restore is reserved, and never sent.
+     * @enum {string}
+     */
     readonly kind?: "user" | "clear" | "rollback" | "restore" | "import" | "stamp";
     /** @description The placement's sequence number in its chunk. */
     readonly sequence?: number;
@@ -503,7 +506,10 @@ export type HistoryItem = {
     readonly display_name?: DisplayName;
     /** @description Unix milliseconds. */
     readonly at_ms: number;
-    /** @enum {string} */
+    /**
+     * @description restore is reserved, and never sent.
+     * @enum {string}
+     */
     readonly kind: "user" | "clear" | "rollback" | "restore" | "import" | "stamp";
     /** @description The placement's sequence number in its chunk. */
     readonly sequence: number;
@@ -531,7 +537,7 @@ export type Placement = {
     readonly x: number;
     readonly y: number;
     readonly colour: number;
-    /** @description If 0 or absent, the user's next turn. A turn numbers a user's placements, from 1. */
+    /** @description The number of this placement among the user's, from 1. With it, a late retry cannot place the tile again. If 0 or absent, the user's next turn. */
     readonly turn?: number;
 };
 export type Placed = {
@@ -636,7 +642,7 @@ export type FinishedEvent = {
     /** @description When the event before it ended; 0 for the first. */
     readonly start_ms: number;
     readonly end_ms: number;
-    /** @description Of its page, relative to the board's. */
+    /** @description Of its atlas, relative to the board's. */
     readonly path: string;
     /** @description The left edge of its picture. Absent unless the event had an open area. */
     readonly x?: number;
@@ -655,7 +661,7 @@ export type EventCorrection = {
 };
 export type EventEffect = {
     readonly number: number;
-    /** @description Those that would leave the event's page, or return to it. 0 if only a stamp or a clear would. */
+    /** @description Those that would leave the event's atlas, or return to it. 0 if only a stamp or a clear would. */
     readonly placements: number;
     /** @description The event stays as it is, although the requested period reaches into it. */
     readonly left_out?: boolean;
