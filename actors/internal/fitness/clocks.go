@@ -13,9 +13,11 @@ const (
 	farOffMs = 5000
 	// trustStoreClockMs is how long after its start a node without peers trusts the store's clock more than its own.
 	trustStoreClockMs = 120_000
-	// ownClock is the value of this node's clock in comparisons, which give each clock in milliseconds ahead of it.
-	ownClock = 0
 )
+
+// This file describes each clock by how many milliseconds it is ahead of this node's clock, as OtherNode.SkewMs does.
+// So this node's own clock is 0.
+const ownClock = 0
 
 // clockJudge finds out whether a node's clock is wrong. It compares that clock with the peers' clocks. With fewer than
 // two peers there can be no majority, so the store's clock votes too.

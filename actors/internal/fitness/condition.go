@@ -50,8 +50,10 @@ const (
 	TimersLate // at least one timer has fired late recently, which shows a lack of CPU time
 	StoreLate  // at least one call to the store was slow recently
 
+	// The next finding is neither a symptom nor a fault. It costs a duty, but does not blame the node.
+
 	// RecordsLate is the milder form of RecordsStale. The node is behind with the records, so it does not show them.
-	// But overload may be the cause, so this is no fault, and the node keeps its players.
+	// But overload may be the cause, so the node keeps its players.
 	RecordsLate
 
 	// These describe the node's situation, and are no faults.

@@ -11,7 +11,7 @@ type consequence struct {
 	finding Condition
 	lost    duty.Set        // the duties that the node gives up
 	kind    board.FaultKind // how operators' messages name the fault; "" if no message reports the finding
-	label   string          // the label of the metric placed_not_ready; "" if the finding does not set the metric
+	label   string          // the reason in the metric placed_not_ready; "" if EachNotReady skips the finding
 	detail  string          // continues a sentence whose subject is the node
 }
 
@@ -67,6 +67,7 @@ var consequences = []consequence{
 		detail: "has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
+	// As in the other rows, the loss of TakePlayers alone would already stop new connections.
 	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewConnections},
 	{
 		finding: ClockLeads, lost: duty.Plan, kind: board.FaultClock,
@@ -98,7 +99,8 @@ func (c Condition) Fault(address string) (fault board.Fault, found bool) {
 	return board.Fault{}, false
 }
 
-// EachNotReady calls visit with the label of each finding that makes a node not ready, and a sentence for operators.
+// EachNotReady lists the faults that make /readyz fail: the findings that have a label in consequences. It calls visit
+// with each label, and a sentence for operators. Package membership adds the other reasons, such as loading.
 func (c Condition) EachNotReady(visit func(label, text string)) {
 	for _, row := range consequences {
 		if c.HasAny(row.finding) && row.label != "" {

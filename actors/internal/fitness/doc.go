@@ -24,7 +24,8 @@
 //   - To own (duty.Own) is to run some of the shards, which hold the users, and the regions, which hold the tiles.
 //   - To take players (duty.TakePlayers) is to pass the load balancer's health check.
 //   - To take new connections (duty.TakeNewConnections) is to ask the load balancer to send more players.
-//     A node without this duty keeps its open connections.
+//     A node without this duty keeps its open connections. The duty counts only while the node takes players.
+//   - To write (duty.Write) is to store changes, which carry the node's time.
 //   - A plan (duty.Plan) is a change of the settings that is scheduled for a certain time.
 //   - Tiles (duty.ShowTiles) are the live board, which a node gets from its peers.
 //   - Records (duty.ShowRecords) are all other public data, such as names, which a node reads from the store.
@@ -34,6 +35,8 @@
 //   - A finding is one statement about a node, such as Slow. A condition is a set of findings.
 //   - A symptom is a finding that costs no duty, because all nodes may have it at once.
 //   - A fault is a finding that blames this node. It costs duties, and operators are told about it.
+//   - A node is not ready if its /readyz fails, which alerts operators. Readiness is no duty. The load balancer has
+//     its own check, so a node that is not ready may still take players, and a ready node may take none.
 //
 // # Files, in reading order
 //

@@ -34,10 +34,10 @@ func (j *interruptionJudge) judge(f *Facts, isLate bool) Condition {
 	interrupted := j.interrupted.update(f.NowMs, isRepeated, FlappingMs)
 
 	// Only the statuses that arrive just after the silence show whether the peers were interrupted or late too.
-	// othersHaveSpareCPU checks both, because it counts only healthy nodes.
 	wasSilentRecently := j.recentSilence.update(f.NowMs, isSilent, statusDelayMs)
 	justReconnected := wasSilentRecently && !isSilent
-	peersWereFine := justReconnected && f.othersHaveSpareCPU()
+	fineNodes := f.countHealthyWithout(TimersLate) // a healthy node is not Interrupted
+	peersWereFine := justReconnected && f.isAtLeastHalf(fineNodes)
 	unstable := j.unstable.update(f.NowMs, interrupted && peersWereFine, FlappingMs)
 	return Interrupted.If(interrupted) | Unstable.If(unstable)
 }

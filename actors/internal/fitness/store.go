@@ -2,9 +2,10 @@ package fitness
 
 import "slices"
 
-// With these limits, a node finds its fault within about 8 s, unless the cluster is overloaded too. The board must
-// work again after 15 s (invariant I10 in ARCHITECTURE.md). The load balancer and the browsers have the remaining time
-// to react.
+// A node that loses the store waits for storeTimeoutMs and then for StoreGraceMs. Each wait ends only at a decision,
+// up to a second later. So the node finds its fault within about 8 s, unless the cluster is overloaded too.
+// The board must work again after 15 s (invariant I10 in ARCHITECTURE.md). The load balancer and the browsers have the
+// remaining time to react.
 const (
 	// storeTimeoutMs is how long the store may leave the probes unanswered before it counts as silent.
 	storeTimeoutMs = 2500
@@ -16,6 +17,12 @@ const (
 	longGraceMs = 15_000
 	// outOfTouchMs is how long a node may go without news of the board, and still show the board.
 	outOfTouchMs = storeTimeoutMs + StoreGraceMs
+)
+
+// A node that lacks a peer's newer settings has missed a change in the store, so the same waits apply.
+const (
+	settingsLateMs  = StoreGraceMs // after this wait, the node is RecordsLate
+	settingsStuckMs = longGraceMs  // after this wait, the node is RecordsStale
 )
 
 // Findings are held for these periods after their cause has ended.
@@ -59,7 +66,7 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 	peerSurelyHasStore := slices.ContainsFunc(f.Peers, reportsWorkingStore)
 	silentOnlyHereMs := j.silentOnlyHere.update(f.NowMs, f.storeIsSilent() && peerSurelyHasStore)
 	lacksSettingsMs := j.settingsWait.update(f)
-	isBehind := silentOnlyHereMs >= StoreGraceMs || lacksSettingsMs >= StoreGraceMs
+	isBehind := silentOnlyHereMs >= StoreGraceMs || lacksSettingsMs >= settingsLateMs
 	recordsLate := j.recordsLate.update(f.NowMs, isBehind, recordsLateHoldMs)
 
 	// wasStale comes from the hold and not from last, because overloadJudge may have removed RecordsStale from last.
@@ -73,7 +80,7 @@ func (j *storeJudge) judge(f *Facts, last Condition, lastMs int64) Condition {
 	// 3. A long gap between two decisions shows that the process was frozen, while other members may have gone on.
 	wasFrozen := f.NowMs-lastMs > outOfTouchMs && f.ExpectedMembers > 0
 	// 4. The node still has not read the settings that a peer has had for a long time.
-	settingsStuck := lacksSettingsMs >= longGraceMs
+	settingsStuck := lacksSettingsMs >= settingsStuckMs
 	mayMissChanges := cannotCatchUp || outOfTouch || wasFrozen || settingsStuck
 	recordsStale := j.recordsStale.update(f.NowMs, mayMissChanges, recordsCatchUpMs)
 
