@@ -67,7 +67,7 @@ var consequences = []consequence{
 		detail: "has a clock that differs from the others, or has just jumped: check its time service",
 	},
 	// With such a wrong clock, the node would let bans and sign-ins end at the wrong time.
-	// As in the other rows, the loss of TakePlayers alone would already stop new connections.
+	// Together with ClockOff, which is always set too, this row leaves the node only duty.ShowTiles.
 	{finding: ClockFarOff, lost: duty.Write | duty.ShowRecords | duty.TakePlayers | duty.TakeNewConnections},
 	{
 		finding: ClockLeads, lost: duty.Plan, kind: board.FaultClock,

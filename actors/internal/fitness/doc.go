@@ -6,7 +6,9 @@
 //
 // A node judges only itself, by comparing itself with the other nodes. It gives up duties if the other nodes are better
 // off. A store failure or an overload that all nodes share is no node's fault, and moves neither work nor players.
-// One decision is made elsewhere: package cluster stops an isolated node from owning anything (see Facts.Isolated).
+//
+// One decision is made elsewhere. If a node's actors reach too few members, package cluster marks the node as isolated,
+// and lets it own nothing. This package gets that mark as Facts.Isolated, and then finds the node CutOff.
 //
 // # Terms for nodes
 //

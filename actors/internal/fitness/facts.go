@@ -101,10 +101,10 @@ func (f *Facts) healthyOthers() (healthy []OtherNode) {
 	return healthy
 }
 
-// countHealthyWithout counts the healthy other nodes that do not have a symptom.
-func (f *Facts) countHealthyWithout(symptom Condition) (count int) {
+// countHealthyWithout counts the healthy other nodes that have none of the given symptoms.
+func (f *Facts) countHealthyWithout(symptoms Condition) (count int) {
 	for _, other := range f.healthyOthers() {
-		if !other.Condition.HasAny(symptom) {
+		if !other.Condition.HasAny(symptoms) {
 			count++
 		}
 	}

@@ -40,10 +40,9 @@ func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Conditio
 		return found
 	}
 	// The node keeps its work and its players, but stops showing what may be outdated.
-	postponed := found &^ silenceFaults
-	// Of the silenceFaults, only CutOff costs duty.ShowTiles. If storeJudge has found TilesStale, postponed keeps it.
-	mayLackTiles := found.HasAny(CutOff)
-	return postponed | RecordsLate | TilesStale.If(mayLackTiles)
+	mayLackTiles := found.HasAny(CutOff) // tiles come from the other nodes, not from the store
+	precautions := RecordsLate | TilesStale.If(mayLackTiles)
+	return (found &^ silenceFaults) | precautions
 }
 
 // Overloaded returns the resource for which most nodes of this side wait, or nil. own is this node's condition.

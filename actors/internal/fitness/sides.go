@@ -121,7 +121,8 @@ func (f *Facts) isRefused(last Condition) bool {
 	switch {
 	case f.ForeignClusterSize > 1: // a single node yields to a cluster
 		return true
-	case f.ForeignClusterSize == 1 && last.HasAny(Refused): // that cluster may only be restarting a node
+	case f.ForeignClusterSize == 1 && last.HasAny(Refused):
+		// A cluster of two shrinks to one node during a restart. A node that has yielded to that cluster keeps yielding.
 		return true
 	}
 	return f.LockedOut // of two single nodes, the node that started later yields

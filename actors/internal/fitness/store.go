@@ -117,18 +117,16 @@ func (f *Facts) peersConfirmPublicBoard() bool {
 	return !f.Private && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|RecordsLate)
 }
 
-// hearsTooFewMembers reports whether the node and its peers are no majority of the members.
+// hearsTooFewMembers reports whether the node and its peers are at most half of the members.
 //
-// For an edge, exactly half is enough. So in a cluster of one owner and one edge, the edge keeps showing the board when
-// the owner dies.
+// For an edge, only fewer than half are too few. So in a cluster of one owner and one edge, the edge keeps showing the
+// board when the owner dies.
 func (f *Facts) hearsTooFewMembers() bool {
 	present := 1 + len(f.Peers) // including this node
-	isMinority := present < f.MissingMembers
-	isExactlyHalf := present == f.MissingMembers
 	if f.Edge {
-		return isMinority
+		return present < f.MissingMembers
 	}
-	return isMinority || isExactlyHalf
+	return present <= f.MissingMembers
 }
 
 func (f *Facts) storeIsSilent() bool { return f.StoreSilentMs > storeTimeoutMs }
