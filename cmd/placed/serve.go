@@ -52,7 +52,7 @@ type serveCommand struct {
 	Unlimited             []ipPrefix `default:"127.0.0.0/8,::1/128" group:"Limits:" help:"Addresses and networks (CIDR) that are exempt from rate and connection limits."`
 	ConnectionsPerAddress int        `default:"2000" group:"Limits:" help:"Maximum connections per address (IPv6: per /64). placed ctl settings set can override it."`
 	RequestsPerSecond     int        `default:"1000" group:"Limits:" help:"Maximum HTTP requests a second per address. placed ctl settings set can override it."`
-	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum new guests an hour per IPv4 /24 or IPv6 /48. placed ctl settings set can override it."`
+	SignInsPerHour        int        `default:"500" group:"Limits:" help:"Maximum new players an hour per network (IPv4 /24 or IPv6 /48). placed ctl settings set can override it."`
 	MessagesPerSecond     int        `default:"20" group:"Limits:" help:"Maximum messages a second on one websocket."`
 	SessionsMax           int        `default:"100000" group:"Limits:" help:"Maximum websockets on this node. The node lowers it to fit its limit of open files."`
 
@@ -65,7 +65,7 @@ type serveCommand struct {
 	AllowedOrigins []string `help:"Other origins whose pages may read and place, such as https://example.org. * lets every site read."`
 	BasePath       string   `help:"Prefix of all public paths, such as /board. A proxy must not strip it."`
 	EmbedOrigins   []string `help:"Origins whose pages may show the board in a frame, such as https://example.org."`
-	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy."`
+	SecureCookies  bool     `help:"Mark cookies Secure. Set this behind a TLS proxy, unless --public-url begins with https://."`
 	PublicMetrics  bool     `help:"Serve /metrics on the public listener too."`
 
 	HoldLevel releaseFlag `placeholder:"RELEASE" help:"After an upgrade, keep the board readable for this earlier release, such as 0.3.0. Newer features wait until placed ctl upgrade finish."`

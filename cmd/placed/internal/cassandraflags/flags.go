@@ -31,11 +31,11 @@ type Flags struct {
 	CreateSchema        bool     `help:"Create the keyspace, the tables and their columns where they are missing."`
 	CassandraDataCentre string   `placeholder:"NAME" help:"Use only hosts in this data centre (default: the only data centre)."`
 
-	CassandraReplication       string        `placeholder:"COPIES" help:"Replication factor for --create-schema: a number for the local data centre, or a list such as east:3,west:2 (default: 3, or the number of nodes if fewer)."`
+	CassandraReplication       string        `placeholder:"REPLICAS" help:"Replication factor for --create-schema: a number for the local data centre, or a list such as east:3,west:2 (default: 3, or the number of nodes if fewer)."`
 	CassandraConsistency       string        `default:"LOCAL_QUORUM" enum:"LOCAL_QUORUM,QUORUM,EACH_QUORUM,ALL" help:"Consistency level: ${enum}."`
 	CassandraSerialConsistency string        `default:"LOCAL_SERIAL" enum:"LOCAL_SERIAL,SERIAL" help:"Consistency level of conditional writes: ${enum}."`
 	CassandraTimeout           time.Duration `default:"6s" help:"Request timeout, 100ms to 1m; keep it above Cassandra's own timeouts."`
-	CassandraSlots             int           `default:"32" help:"Commits that a single node runs at once, 1 to 256. Each further node adds a quarter of that to the cluster. Raise it for a large Cassandra."`
+	CassandraSlots             int           `default:"32" help:"Most writes that one node sends to Cassandra at once, 1 to 256. Each further node adds a quarter, and all nodes share the total: with 32, three nodes share 48. Raise it for a large Cassandra."`
 
 	CassandraUser         string `placeholder:"NAME" help:"User name, if Cassandra asks for one. The password comes from PLACED_CASSANDRA_PASSWORD or --cassandra-password-file."`
 	CassandraPasswordFile string `type:"path" help:"File with the password of --cassandra-user."`

@@ -100,7 +100,7 @@ func (c regionTop) Run(ctx context.Context, root *Command, s *terminal.Streams) 
 }
 
 type regionSize struct {
-	Size int    `arg:"" help:"Side length of a region in tiles, a multiple of 100."`
+	Size int    `arg:"" help:"Side length of a region in tiles, a multiple of 100 up to 10000."`
 	Why  string `help:"Note for the settings history."`
 }
 

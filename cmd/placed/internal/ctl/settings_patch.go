@@ -27,7 +27,7 @@ type patchFlags struct {
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
 	SavedTurns   *int           `env:"-" setting:"saved_turns" help:"How many unused turns a user can collect, 1 to 100. After a value above 1, older releases cannot open the board."`
 	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
-	Frozen       *bool          `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is closed."`
+	Frozen       *bool          `env:"-" xor:"frozen,until" help:"Close the board: refuse placements. To only interrupt the event, use --paused."`
 	Paused       *bool          `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
 	NoFrozen     bool           `env:"-" xor:"frozen,until" help:"Accept placements again."`
 	Announcement *string        `env:"-" help:"Message shown to everybody; empty to remove it."`
@@ -58,7 +58,7 @@ type patchFlags struct {
 
 	ConnectionsPerAddress *int `env:"-" setting:"connections_per_address" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`
 	RequestsPerSecond     *int `env:"-" setting:"requests_per_second" help:"Maximum HTTP request rate per address; 0 uses each node's flag."`
-	SignInsPerHour        *int `env:"-" setting:"sign_ins_per_hour" help:"Maximum rate of new guests per IPv4 /24 or IPv6 /48; 0 uses each node's flag."`
+	SignInsPerHour        *int `env:"-" setting:"sign_ins_per_hour" help:"Maximum new players an hour per network (IPv4 /24 or IPv6 /48); 0 uses each node's flag."`
 }
 
 // errNothingToChange says that no setting was named.
