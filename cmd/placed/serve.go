@@ -91,12 +91,13 @@ func (c *serveCommand) AfterApply(parsed *kong.Context) error {
 	return errors.Join(c.applyDomain(given), c.applyClusterHost(given, systemResolver()), c.cleanBackupTo())
 }
 
-// Go runs one thread for each core. A node needs more on a small machine.
+// Go runs one thread for each core, and looks for input promptly only while a thread is idle. So a node needs more
+// threads on a small machine.
 const (
-	// With one thread, all work stops during each sync of the disk, until Go notices the wait.
-	threadsMin = 2
-	// Go looks for input promptly only while a thread is idle. If a crowd keeps all threads busy, the messages of peers
-	// and of Cassandra wait for seconds, and the node seems dead. Half of the threads may write to the crowd.
+	// With two threads, placements wait whenever both have long work, such as drawing past boards (ADR 0051).
+	threadsMin = 4
+	// If a crowd keeps all threads busy, the messages of peers and of Cassandra wait for seconds, and the node seems
+	// dead. Half of the threads may write to the crowd.
 	cassandraThreadsMin = 6
 )
 
