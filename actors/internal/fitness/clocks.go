@@ -45,13 +45,14 @@ func (j *clockJudge) judge(f *Facts, uptimeMs int64) Condition {
 		j.wasFarOff = found.HasAny(ClockFarOff)
 	}
 	// While a node's clock is not trusted after a jump, the node's shards accept no placements. ClockOff makes the node
-	// hand its shards over, so it is set only if another node can take them.
+	// hand its shards over. Any other node that may own is better for them, whether that node is healthy or not.
 	handsOver := f.Observed.HasAny(ClockJumped) && f.OthersMayOwn
 	return found | ClockOff.If(handsOver)
 }
 
 // judgeClockAlone judges the clock of a node without peers. The store's clock may be the wrong one. So the node
-// believes the store only soon after its start, or if its last peers also disagreed with it.
+// believes the store in two cases only: soon after the node's start, when nothing has confirmed the node's own clock
+// yet, and if the node was ClockFarOff when it last had peers.
 func (j *clockJudge) judgeClockAlone(f *Facts, uptimeMs int64) Condition {
 	if !f.InCluster {
 		return 0 // no other node could take over

@@ -34,11 +34,13 @@ var consequences = []consequence{
 		finding: Slow, lost: duty.Own | duty.TakePlayers, kind: board.FaultSlow, label: "slow",
 		detail: "is much slower than the other nodes: check its processor, memory and network",
 	},
+	// Between its crashes the node works, so it may own and is ready. But each crash would disconnect its players.
 	{finding: Crashing, lost: duty.TakePlayers, kind: board.FaultUnstable, detail: "keeps crashing: read its log"},
 	{
 		finding: Unstable, lost: duty.Own | duty.TakePlayers, kind: board.FaultUnstable, label: "unstable",
 		detail: "keeps losing the other nodes, or its actors keep panicking: read its log, and check its network",
 	},
+	// The node may still write: its clock is not in doubt, and the store refuses a commit that conflicts with another.
 	{
 		finding: CutOff, lost: duty.All &^ duty.Write, kind: board.FaultCut, label: "cut",
 		detail: "does not reach the other nodes: check its --join, its secret and the network",

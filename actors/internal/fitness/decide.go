@@ -48,6 +48,8 @@ func (d *Decider) judgeSpeedAndStability(f *Facts) Condition {
 	if f.othersCanTakeOver() {
 		return found
 	}
+	// This drops Slow, Unstable and Crashing, and also the RecordsLate and TilesStale that come with Slow. storeJudge
+	// still reports those two if the node lacks newer settings.
 	const symptoms = Lagging | TimersLate | StoreLate | Interrupted
 	return found & symptoms
 }

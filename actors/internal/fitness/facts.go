@@ -25,7 +25,7 @@ type Facts struct {
 	StoreSilentMs   int64  // the time since the store last answered a probe
 	StoreLatency    Delays // how long the probes take, including the wait for the CPU
 	StoreSkewMs     int64  // how far the store's clock is ahead of this node's, roughly; 0 if unknown
-	WritesFail      bool   // the store's health check reports an error
+	WritesFail      bool   // the store refuses writes, according to its health check
 	SettingsVersion uint64 // the newest version of the board's settings that the node has read
 	Private         bool   // those settings make the board private
 

@@ -26,7 +26,7 @@ func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Conditio
 	lacksCPU := j.lacksCPU.update(f.NowMs, found.HasAny(TimersLate) && found.HasAny(Lagging), HiccupMs)
 	faultyMs := j.faulty.update(f.NowMs, found.HasAny(silenceFaults))
 	patienceMs := int64(overloadPatienceMs)
-	if f.othersHaveSpareCPU() {
+	if f.othersHaveSpareCPU() { // they could take the load, so wait only as long as a permitted stall may last
 		patienceMs = HiccupMs
 	}
 	switch {
@@ -46,6 +46,7 @@ func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Conditio
 }
 
 // Overloaded returns the resource for which most nodes of this side wait, or nil. own is this node's condition.
+// The result has at most one element. It is a list, as in the board's status.
 func (f *Facts) Overloaded(own Condition) []board.Resource {
 	side := append([]OtherNode{{Condition: own}}, f.Peers...)
 	mostHave := func(symptom Condition) bool {

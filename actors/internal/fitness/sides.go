@@ -59,11 +59,13 @@ func (j *sideJudge) judge(f *Facts, last Condition) Condition {
 // (beaten), is equally strong (tied), or is equally strong and has the lowest address (lostTie).
 func (f *Facts) compareSides() (beaten, tied, lostTie bool) {
 	ownSide, ownRank := f.Side(), f.sideRank()
+	// Each node of another side is a rival of its own, so the loop also meets the highest rank of that side.
 	for _, rival := range f.rivals() {
 		byRank := cmp.Compare(rankOf(rival.Condition), ownRank)
 		bySize := cmp.Compare(len(rival.Side), len(ownSide))
-		// Ranks are ignored in two cases. A rival of release 0.6.0 or older compares only sizes, and both sides must
-		// reach the same result. Nodes without gossip may share a keyspace on purpose, and must then tie.
+		// Only sizes count in two cases:
+		//   - A rival of release 0.6.0 or older knows no ranks, and both sides must reach the same result.
+		//   - Nodes without gossip may share a keyspace on purpose. Each is a side of one, so their sizes tie.
 		usesRanks := f.InCluster && rival.Condition.HasAny(ReportedV2)
 		rivalAdvantage := bySize // positive if the rival's side is stronger, and 0 for a tie
 		if usesRanks && byRank != 0 {
@@ -92,9 +94,8 @@ func (f *Facts) rivals() (rivals []OtherNode) {
 	return rivals
 }
 
-// sideRank returns the highest rank of this node and its peers. It skips the peers that may not own, because the other
-// sides ignore those peers too. But a peer that is merely CutOff counts. With that peer's rank, this side may win,
-// and the peer may then own again.
+// sideRank returns the highest rank of this node and its peers. A peer counts only if it could own once this side has
+// won. Winning ends CutOff, so that finding is disregarded.
 func (f *Facts) sideRank() rank {
 	highest := rankOf(f.Observed)
 	for _, peer := range f.Peers {

@@ -108,7 +108,8 @@ func (j *storeJudge) areTilesStale(f *Facts, lacksRecords, wasFrozen bool) bool 
 	// Just after a freeze, the peers' statuses may be outdated, so they confirm nothing.
 	surelyPublic := !wasFrozen && f.peersConfirmPublicBoard()
 	isHeld := j.tilesStale.update(f.NowMs, lacksRecords && !surelyPublic, tilesCatchUpMs)
-	return isHeld && lacksRecords // current records end the hold early
+	// Current records end the hold early. The tiles have then caught up, because the records' own holds are no shorter.
+	return isHeld && lacksRecords
 }
 
 // peersConfirmPublicBoard reports whether the node's settings make the board public, and are the newest settings.
@@ -117,10 +118,10 @@ func (f *Facts) peersConfirmPublicBoard() bool {
 	return !f.Private && !f.lacksSettings() && f.anyPeerWithout(RecordsStale|RecordsLate)
 }
 
-// hearsTooFewMembers reports whether the node and its peers are at most half of the members.
+// hearsTooFewMembers reports whether at least as many members are missing as are present.
 //
-// For an edge, only fewer than half are too few. So in a cluster of one owner and one edge, the edge keeps showing the
-// board when the owner dies.
+// For an edge, more members must be missing than are present. So the only edge of an owner keeps showing the board
+// when the owner dies.
 func (f *Facts) hearsTooFewMembers() bool {
 	present := 1 + len(f.Peers) // including this node
 	if f.Edge {
