@@ -33,7 +33,8 @@ func findLinks(placements []placement, r rule) (links []link) {
 			if !exists {
 				continue
 			}
-			gapMs := abs(p.origin.atMs - placements[earlier].origin.atMs) // a repair's origin may be the older one
+			// The difference can be negative: if p is a repair, its origin may be older than the earlier placement's.
+			gapMs := abs(p.origin.atMs - placements[earlier].origin.atMs)
 			if gapMs < r.withinMs {
 				links = append(links, link{earlier: earlier, later: i, gapMs: gapMs})
 			}

@@ -50,9 +50,10 @@ func OutliersFirst(changes []board.TileChange) []Person {
 	periodMs := (endMs-startMs)/timePeriods + 1 // the 1 keeps the last change inside the last period
 
 	// Each aspect puts the changes on a grid of its own. Changes in the same cell or in adjacent cells are alike.
-	// The grids of time and colour have only one row. An empty cell separates the colours, so that no two are alike.
+	// The grids of time and colour have only one row.
 	placeCell := func(c board.TileChange) cell { return cellOf(c.Tile, placeCellTiles) }
 	timeCell := func(c board.TileChange) cell { return cell{column: int((c.AtMs - startMs) / periodMs)} }
+	// The factor 2 leaves an empty cell between two colours, so that different colours are never alike.
 	colourCell := func(c board.TileChange) cell { return cell{column: 2 * int(c.Colour)} }
 
 	people := splitByPerson(changes)

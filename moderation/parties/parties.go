@@ -36,7 +36,7 @@ const nearbyTiles = 32
 // Spot is what is known about the surroundings of the lead.
 type Spot struct {
 	Lead       board.TileChange   // must be one of Changes
-	Changes    []board.TileChange // in time order
+	Changes    []board.TileChange // the recent placements around the lead, in time order
 	CooldownMs int64              // the board's wait between two placements of one person
 	// Networks has the block of IP addresses from which each person came. An unknown network is missing, or "".
 	Networks map[board.UserID]string
@@ -64,8 +64,9 @@ func Split(spot Spot) []Party {
 // joinPlacements starts with one set for each placement. It then joins the sets at the two ends of each link, unless
 // they must stay apart.
 //
-// The order of the links matters. Each rule's links come with the shortest time gap first. So a raid and the older art
-// below it each grow into a large set before a shared colour links the two. By then, areRivals keeps them apart.
+// The order of the links matters. Each rule's links come with the shortest time gap first, and the placements of one
+// drawing are close in time. So a raid and the older art below it are two large sets before a shared colour links them.
+// areRivals needs such large sets to see that one has painted over the other, and then keeps them apart.
 func joinPlacements(spot Spot) *partition {
 	placements := toPlacements(spot.Changes)
 	sets := newPartition(placements)

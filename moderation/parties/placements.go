@@ -20,7 +20,7 @@ type placement struct {
 // link the defender with the artists, and not with the vandals who were active at 10:30.
 type origin struct {
 	atMs          int64
-	onPaintedTile bool
+	onPaintedTile bool // Spot.Changes has an earlier placement on the tile; older paint counts as blank
 }
 
 // toPlacements returns a placement for each change.
@@ -49,9 +49,9 @@ func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// board.TileChange.Covers says that p has replaced another person's colour. But that colour may come from a
-	// moderator's edit, and such edits are not among the placements. If p repeats the previous placement's colour,
-	// p has replaced an edit.
+	// p.Covers says that p has replaced a colour of somebody else, but that may be a moderator. For example, Ann paints
+	// a tile red, a moderator clears it, and Bob paints it red. Spot.Changes lacks the clearing. Only the repeated
+	// colour shows that Bob has not painted over Ann.
 	repeatsColour := placements[p.previous].Colour == p.Colour
 	return p.Covers && !repeatsColour
 }

@@ -58,7 +58,8 @@ func rulesFor(spot Spot) []rule {
 
 	return []rule{
 		{
-			// One person draws. Their placements on blank tiles and on painted tiles may be two different drawings.
+			// One person draws. This rule does not link their placements on blank tiles with those on painted tiles,
+			// which may be another drawing. The third rule does, if the colour is the same.
 			appliesTo: always,
 			traitsOf:  func(p placement) traits { return traits{user: p.User, onPaintedTile: p.origin.onPaintedTile} },
 			cellTiles: largeCellTiles,
