@@ -74,8 +74,9 @@ func (b *addressBook) Translate(ip net.IP, port int) (net.IP, int) {
 
 // keepWorkingAddress undoes a wrong guess of Translate, which sees no host IDs.
 //
-// A host with several addresses may report an address for itself that we have never reached. Translate then takes
-// the host for the contact point. If we have reached the same host ID at another address, that address is restored.
+// A host with several addresses may report an address for itself that we have never reached. Translate then wrongly
+// gives that host the contact point's address, which is none of the addresses that the host reports. If we have reached
+// the same host ID at another address, that address is restored.
 func (b *addressBook) keepWorkingAddress(host *gocql.HostInfo) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

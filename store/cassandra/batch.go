@@ -70,7 +70,8 @@ func (s *Store) addShardCommit(b *gocql.Batch, c *store.Commit, previous uint64)
 	s.addRows(b, shard, c.Rows)
 }
 
-// addClaimsCommit puts the condition on the commit's first row. Claims are stored in the table shards.
+// addClaimsCommit puts the condition on the commit's first row, whose value is never empty in a valid commit.
+// Claims are stored in the table shards.
 func (s *Store) addClaimsCommit(b *gocql.Batch, c *store.Commit) {
 	shard, first := int(c.Partition.Index), c.Rows[0]
 	if c.Expected == nil {

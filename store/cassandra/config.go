@@ -141,8 +141,8 @@ func (c *Config) problem() string {
 }
 
 // consistency returns the level that Config.Consistency names, with one exception: under SERIAL, it raises LOCAL_QUORUM
-// to QUORUM. Reads at Store.quorumLevel then ask a majority of the replicas in all data centres. That majority could
-// miss a write that has reached only a majority of the local replicas.
+// to QUORUM. The reason is that under SERIAL, Store.quorumLevel reads from a majority of the replicas in all data
+// centres. That majority could miss a write at LOCAL_QUORUM.
 func (c *Config) consistency() gocql.Consistency {
 	level := consistencies[c.Consistency]
 	if level == gocql.LocalQuorum && serialConsistencies[c.SerialConsistency] == gocql.Serial {

@@ -103,6 +103,7 @@ func (h *health) poll(nowMs int64) healthStatus {
 }
 
 // confirm records the result of the write check for a streak. It ignores the result if that streak has ended.
+// A successful check has already ended the streak, through record.
 func (h *health) confirm(nowMs int64, streakID uint64, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

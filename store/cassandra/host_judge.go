@@ -170,7 +170,8 @@ func (j hostJudge) review(now time.Time) {
 }
 
 // reviewFailedProbe judges a host whose last probe failed, provided that another host works. A suspected host is
-// blamed again. Any other host has only timed out, and is blamed if some host answers much faster.
+// blamed again. If the host is not suspected, its probe has timed out, because probeEnded blames all other errors at
+// once. The host is then blamed if some host answers much faster.
 func (j hostJudge) reviewFailedProbe(now time.Time, r *hostRecord) {
 	fastest, _, found := j.othersLatency(now, r)
 	if !found {

@@ -116,7 +116,8 @@ func (l *hostList) countConnections() (connected, connecting int) {
 	return connected, connecting
 }
 
-// all returns the hosts of the ring, including those that are down.
+// all returns the session's hosts, including those that are down. These are the hosts of the local data centre,
+// or of the whole ring in a bootstrap session.
 func (l *hostList) all() []*gocql.HostInfo {
 	l.mu.Lock()
 	defer l.mu.Unlock()

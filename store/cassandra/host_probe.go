@@ -40,7 +40,8 @@ type hostProber struct {
 }
 
 // start begins the probing, which goes on until stop is called. start waits until one host has passed its probe, all
-// hosts have failed, or ctx ends. So even the first request goes to a host that works.
+// hosts have failed, or ctx ends. So even the first request goes to a host that works. A ring of a single host is
+// never probed, and start then returns at once.
 func (p *hostProber) start(ctx context.Context) {
 	background, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	p.cancel = cancel

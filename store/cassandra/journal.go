@@ -36,6 +36,7 @@ func (s *Store) Journal(ctx context.Context, p store.Partition, from uint64) ite
 }
 
 // ConfirmedJournal implements store.ConfirmedJournalReader. Unlike Journal, it finds the head with plain reads.
+// So it sees every commit whose writer has got its answer, but may miss one whose outcome is still unknown.
 func (s *Store) ConfirmedJournal(
 	ctx context.Context, p store.Partition, from uint64,
 ) iter.Seq2[store.JournalEntry, error] {

@@ -80,7 +80,7 @@ func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgr
 	return err
 }
 
-// Load implements store.Loader.
+// Load implements store.Loader. Unlike a commit, its conditional write takes none of Config.Slots.
 func (s *Store) Load(ctx context.Context, part *store.Part) error {
 	p := part.Partition
 	var applied bool

@@ -34,7 +34,8 @@ func (s *Store) Meta(ctx context.Context) (store.Meta, error) {
 	case !knownFormat(m.Format):
 		return store.Meta{}, s.formatError(m.Format)
 	}
-	m.Format = store.FormatVersion // store.FormatUpgraded is the same format, and callers never see it
+	// store.FormatUpgraded has the same layout, and only locks old releases out; see ExcludeOldReleases.
+	m.Format = store.FormatVersion
 	return m, nil
 }
 

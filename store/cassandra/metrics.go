@@ -15,8 +15,8 @@ const (
 	opCreate      = "create"
 	opMeta        = "meta" // the board's description, write checks, and Cassandra's system tables
 	opHead        = "head"
-	opRow         = "row"
-	opRows        = "rows"
+	opRow         = "row"  // one or several rows, by their keys
+	opRows        = "rows" // a page of all rows of a shard
 	opJournal     = "journal"
 	opBlocks      = "blocks"
 	opTouchBlock  = "touch_block" // writes to the table blocks

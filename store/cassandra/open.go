@@ -89,7 +89,7 @@ func (s *Store) prepare(ctx context.Context) error {
 func (s *Store) prepareStatement(ctx context.Context, stmt string) (err error) {
 	nullArgs := make([]any, strings.Count(stmt, "?")) // the statement is not executed
 	q := s.query(ctx, stmt, nullArgs...)
-	for range prepareTriesMax {
+	for range prepareTriesMax { // a retry helps if the chosen host has failed, because the driver does not cache that
 		_, err = q.GetRoutingKey()
 		if err == nil {
 			break
@@ -109,7 +109,7 @@ func (s *Store) checkBoard(ctx context.Context) error {
 	case err != nil:
 		return err
 	case m.DataCentre != s.dataCentre:
-		// Paxos orders conditional writes only within one data centre. With two, two owners could both win.
+		// LOCAL_SERIAL orders conditional writes only within one data centre. With two, two owners could both win.
 		return fmt.Errorf("cassandra: the board lives in data centre %s, this node's is %s: "+
 			"only nodes of one data centre may share a board", m.DataCentre, s.dataCentre)
 	}
@@ -143,7 +143,8 @@ func (s *Store) checkSerial(ctx context.Context) error {
 // setSerialIfEmpty stores this node's serial consistency in a board that has none. If another node was faster,
 // it returns that node's value. Otherwise it returns nil.
 //
-// The write expects store.FormatVersion, because a node opens a board before it can call ExcludeOldReleases.
+// The write expects store.FormatVersion. Only ExcludeOldReleases changes that format, and a node that calls it has
+// already stored its serial consistency in Open.
 func (s *Store) setSerialIfEmpty(ctx context.Context) (existing *string, err error) {
 	err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
 		query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion)

@@ -32,7 +32,7 @@ func (s *Store) PutRosterEntry(ctx context.Context, address string, entry []byte
 	})
 }
 
-// RosterEntries implements store.Roster.
+// RosterEntries implements store.Roster. nowMs is the clock of the host that answered, or 0 if the roster is empty.
 func (s *Store) RosterEntries(ctx context.Context) (entries map[string][]byte, nowMs int64, err error) {
 	entries = map[string][]byte{}
 	err = s.request(ctx, requestKind{op: opRoster}, "read the roster", func() error {

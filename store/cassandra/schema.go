@@ -29,7 +29,7 @@ type table struct {
 // In shards and journals, the head is in static columns, which belong to the partition and not to a row. So one batch
 // in one partition can write both the head and the rows.
 //
-// The tables blocks and snapshots get only plain writes. They hold derived data and hints.
+// The tables blocks and snapshots get only plain writes. They hold data that never decides a commit.
 var tables = []table{
 	{
 		// One row, with the board's description. See meta.go.
@@ -41,7 +41,7 @@ var tables = []table{
 	},
 	{
 		// The shards and the partitions of claims. The column shard is store.Partition.Index.
-		// store.Claims gives the partitions of claims indexes that no shard has.
+		// A partition of claims has an index that no shard uses; see store.Claims.
 		name: "shards",
 		columns: "shard int, key text, head_version bigint static, head blob static, value blob, " +
 			"PRIMARY KEY (shard, key)",

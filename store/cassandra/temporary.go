@@ -23,6 +23,7 @@ var unreachableErrors = []error{
 }
 
 // IsTemporary reports whether Open or a read has failed because Cassandra was unreachable, busy or without a quorum.
+// It is also true for any session that did not open, even because of a wrong address or password.
 // It is false for a missing permission, a missing table and damaged data.
 func IsTemporary(err error) bool {
 	_, isNetwork := errors.AsType[net.Error](err)
