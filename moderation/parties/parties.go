@@ -47,7 +47,7 @@ type Party struct {
 	Changes []board.TileChange // in time order; never empty
 	Rect    board.Rect         // the smallest rectangle around Changes
 	// Covered lists the parties that this party has painted over, as indexes into the result of Split.
-	// A few stray tiles do not count.
+	// Between two large parties, a few stray tiles do not count.
 	Covered []int
 }
 
@@ -66,7 +66,7 @@ func Split(spot Spot) []Party {
 //
 // The order of the links matters. Each rule's links come with the shortest time gap first, and the placements of one
 // drawing are close in time. So a raid and the older art below it are two large sets before a shared colour links them.
-// areRivals needs such large sets to see that one has painted over the other, and then keeps them apart.
+// Only then can areRivals see that one drawing has painted over the other. Two single neighbours would not show that.
 func joinPlacements(spot Spot) *partition {
 	placements := toPlacements(spot.Changes)
 	sets := newPartition(placements)

@@ -49,7 +49,7 @@ func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// p.Covers says that p has replaced a colour of somebody else, but that may be a moderator. For example, Ann paints
+	// board.TileChange.Covers says that p has replaced a colour of somebody else, who may be a moderator. Ann paints
 	// a tile red, a moderator clears it, and Bob paints it red. Spot.Changes lacks the clearing. Only the repeated
 	// colour shows that Bob has not painted over Ann.
 	repeatsColour := placements[p.previous].Colour == p.Colour

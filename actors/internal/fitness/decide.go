@@ -48,8 +48,9 @@ func (d *Decider) judgeSpeedAndStability(f *Facts) Condition {
 	if f.othersCanTakeOver() {
 		return found
 	}
-	// This drops Slow, Unstable and Crashing, and also the RecordsLate and TilesStale that come with Slow. storeJudge
-	// still reports those two if the node lacks newer settings.
+	// This drops Slow, Unstable and Crashing. It also drops the RecordsLate and TilesStale that slownessJudge adds for
+	// a starved node, because no other node could show the board instead. storeJudge still reports those two findings
+	// if the node lacks newer settings.
 	const symptoms = Lagging | TimersLate | StoreLate | Interrupted
 	return found & symptoms
 }

@@ -65,7 +65,8 @@ func (f *Facts) compareSides() (beaten, tied, lostTie bool) {
 		bySize := cmp.Compare(len(rival.Side), len(ownSide))
 		// Only sizes count in two cases:
 		//   - A rival of release 0.6.0 or older knows no ranks, and both sides must reach the same result.
-		//   - Nodes without gossip may share a keyspace on purpose. Each is a side of one, so their sizes tie.
+		//   - Nodes without gossip may share a keyspace on purpose. Each is a side of one, so they tie, and none is
+		//     CutOff. Only the node with the lowest address takes players.
 		usesRanks := f.InCluster && rival.Condition.HasAny(ReportedV2)
 		rivalAdvantage := bySize // positive if the rival's side is stronger, and 0 for a tie
 		if usesRanks && byRank != 0 {
@@ -126,7 +127,8 @@ func (f *Facts) isRefused(last Condition) bool {
 		// A cluster of two shrinks to one node during a restart. A node that has yielded to that cluster keeps yielding.
 		return true
 	}
-	return f.LockedOut // of two single nodes, the node that started later yields
+	// Of two single nodes, the one that has been refused ever since its start yields. It has started later.
+	return f.LockedOut
 }
 
 func servesWithRightKey(other OtherNode) bool {

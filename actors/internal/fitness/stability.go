@@ -36,8 +36,8 @@ func (j *interruptionJudge) judge(f *Facts, isLate bool) Condition {
 	// Only the statuses that arrive just after the silence show whether the peers were interrupted or late too.
 	wasSilentRecently := j.recentSilence.update(f.NowMs, isSilent, statusDelayMs)
 	justReconnected := wasSilentRecently && !isSilent
-	neitherInterruptedNorLate := f.countHealthyWithout(TimersLate) // a healthy node is never Interrupted
-	peersWereFine := justReconnected && f.isAtLeastHalf(neitherInterruptedNorLate)
+	fineNodes := f.countHealthyWithout(TimersLate) // a healthy node is neither Interrupted nor Lagging
+	peersWereFine := justReconnected && f.isAtLeastHalf(fineNodes)
 	unstable := j.unstable.update(f.NowMs, interrupted && peersWereFine, FlappingMs)
 	return Interrupted.If(interrupted) | Unstable.If(unstable)
 }

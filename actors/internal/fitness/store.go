@@ -43,8 +43,8 @@ const (
 // what a moderator has hidden. If the store fails for all nodes, nothing can change, so all nodes keep showing the
 // board.
 type storeJudge struct {
-	failsOnlyHere  stopwatch // runs while reads or writes fail for this node, and some peer does not report NoStore
-	silentOnlyHere stopwatch // runs while reads fail for this node, and some peer confirms that the store works
+	failsOnlyHere  stopwatch // for StoreLost: the store is silent or refuses writes, and a peer may still have it
+	silentOnlyHere stopwatch // for RecordsLate: the store is silent, and a peer confirms that it works
 	settingsWait   settingsWait
 
 	noStore, recordsLate, recordsStale, tilesStale hold // each holds the finding of that name
@@ -108,7 +108,8 @@ func (j *storeJudge) areTilesStale(f *Facts, lacksRecords, wasFrozen bool) bool 
 	// Just after a freeze, the peers' statuses may be outdated, so they confirm nothing.
 	surelyPublic := !wasFrozen && f.peersConfirmPublicBoard()
 	isHeld := j.tilesStale.update(f.NowMs, lacksRecords && !surelyPublic, tilesCatchUpMs)
-	// Current records end the hold early. The tiles have then caught up, because the records' own holds are no shorter.
+	// TilesStale ends with RecordsLate and RecordsStale at the latest. Both last at least tilesCatchUpMs longer than
+	// their cause, so the tiles have caught up by then.
 	return isHeld && lacksRecords
 }
 
@@ -121,7 +122,7 @@ func (f *Facts) peersConfirmPublicBoard() bool {
 // hearsTooFewMembers reports whether at least as many members are missing as are present.
 //
 // For an edge, more members must be missing than are present. So the only edge of an owner keeps showing the board
-// when the owner dies.
+// when the owner dies. Only the owner has the store, so nothing can change meanwhile.
 func (f *Facts) hearsTooFewMembers() bool {
 	present := 1 + len(f.Peers) // including this node
 	if f.Edge {
