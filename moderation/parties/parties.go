@@ -66,7 +66,8 @@ func Split(spot Spot) []Party {
 //
 // The order of the links matters. Each rule's links come with the shortest time gap first, and the placements of one
 // drawing are close in time. So a raid and the older art below it are two large sets before a shared colour links them.
-// Only then can areRivals see that one drawing has painted over the other. Two single neighbours would not show that.
+// areRivals then keeps the two sets apart, because one has painted over much of the other. If that link came first,
+// it would join two placements on adjacent tiles, of which neither has painted over the other.
 func joinPlacements(spot Spot) *partition {
 	placements := toPlacements(spot.Changes)
 	sets := newPartition(placements)

@@ -49,9 +49,9 @@ func paintsOverPrevious(p placement, placements []placement) bool {
 	if p.previous == noIndex {
 		return false
 	}
-	// board.TileChange.Covers says that p has replaced a colour of somebody else, who may be a moderator. Ann paints
-	// a tile red, a moderator clears it, and Bob paints it red. Spot.Changes lacks the clearing. Only the repeated
-	// colour shows that Bob has not painted over Ann.
+	// p.Covers says that p has replaced somebody else's colour. That is not enough, because the colour may come from a
+	// moderator, whose changes Spot.Changes lacks. For example, Ann paints a tile red, a moderator clears it, and Bob
+	// paints it red. Only the repeated colour shows that Bob has not painted over Ann.
 	repeatsColour := placements[p.previous].Colour == p.Colour
 	return p.Covers && !repeatsColour
 }

@@ -35,7 +35,7 @@ const (
 	Crashing     // the peers have seen the node crash repeatedly, or the node is Unstable because of panics
 	ClockJumped  // the node's clock has jumped ahead, and is not trusted yet
 	ClockLeads   // the node's clock is ahead of its only peer's clock
-	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if a peer can take over
+	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if Facts.OthersMayOwn
 	ClockFarOff  // the node's clock is wrong by several seconds or more; only with ClockOff
 	_            // reserved; release 0.6.0 sets it together with Slow
 

@@ -20,6 +20,7 @@ type consequence struct {
 // The order matters, because Condition.Fault reports the first match. So a cause comes before its effects. For example,
 // Slow comes before CutOff, because a slow node may also lose its peers.
 // Operators' alerts depend on the labels, so a label keeps its spelling even if its finding has another name.
+// In the details, "its secret" is the join secret, which lets a machine become a node of the board.
 var consequences = []consequence{
 	{finding: Joining, lost: duty.Own | duty.Plan},
 	{finding: Loading, lost: duty.TakePlayers},
@@ -91,7 +92,7 @@ func (c Condition) Duties() duty.Set {
 // Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
 // ClockJumped is never the main fault. The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {
-	// A jump of the clock is a fault only if another node can take over. ClockOff is then set too, and reports it.
+	// A jump of the clock is a fault only if another node may own. ClockOff is then set too, and reports it.
 	c &^= ClockJumped
 	for _, row := range consequences {
 		if c.HasAny(row.finding) && row.kind != "" {

@@ -48,9 +48,8 @@ func (d *Decider) judgeSpeedAndStability(f *Facts) Condition {
 	if f.othersCanTakeOver() {
 		return found
 	}
-	// This drops Slow, Unstable and Crashing. It also drops the RecordsLate and TilesStale that slownessJudge adds for
-	// a starved node, because no other node could show the board instead. storeJudge still reports those two findings
-	// if the node lacks newer settings.
+	// No other node could do the work instead, so the node keeps its duties, and only reports its symptoms.
+	// It even keeps showing the board while it lacks CPU time. The findings of storeJudge still apply.
 	const symptoms = Lagging | TimersLate | StoreLate | Interrupted
 	return found & symptoms
 }

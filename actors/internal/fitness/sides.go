@@ -115,8 +115,8 @@ func (f *Facts) isRefused(last Condition) bool {
 		// Other nodes use this keyspace too, so only the key can be wrong. The node yields if an outsider serves with
 		// the right key. Peers do not count, because they have the same key as this node.
 		//
-		// KeyMismatch alone is not enough, because a node checks its key only at its start. A peer may since have
-		// restarted with --forget-session-key, which makes their common key the right one.
+		// KeyMismatch alone is not enough, because a node checks its key only at its start. Since then, a peer with the
+		// same key may have restarted with --forget-session-key. That flag makes the store expect the peer's key.
 		return f.Observed.HasAny(KeyMismatch) && slices.ContainsFunc(f.Outsiders, servesWithRightKey)
 	}
 	// The node is alone in its keyspace, and cannot know which of two keyspaces is right.

@@ -108,6 +108,7 @@ func (j *storeJudge) areTilesStale(f *Facts, lacksRecords, wasFrozen bool) bool 
 	// Just after a freeze, the peers' statuses may be outdated, so they confirm nothing.
 	surelyPublic := !wasFrozen && f.peersConfirmPublicBoard()
 	isHeld := j.tilesStale.update(f.NowMs, lacksRecords && !surelyPublic, tilesCatchUpMs)
+	// Once the peers confirm a public board, the hold gives the tiles tilesCatchUpMs to catch up.
 	// TilesStale ends with RecordsLate and RecordsStale at the latest. Both last at least tilesCatchUpMs longer than
 	// their cause, so the tiles have caught up by then.
 	return isHeld && lacksRecords
