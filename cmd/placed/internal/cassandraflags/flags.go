@@ -31,7 +31,7 @@ type Flags struct {
 	CreateSchema        bool     `help:"Create the keyspace, the tables and their columns where they are missing."`
 	CassandraDataCentre string   `placeholder:"NAME" help:"Use only hosts in this data centre (default: the only data centre)."`
 
-	CassandraReplication       string        `placeholder:"REPLICAS" help:"Replication factor for --create-schema: a number for the local data centre, or a list such as east:3,west:2 (default: 3, or the number of nodes if fewer)."`
+	CassandraReplication       string        `placeholder:"REPLICAS" help:"Replication factor for --create-schema: a number for the local data centre, or a list such as east:3,west:2 (default: 3, or the number of Cassandra nodes if fewer)."`
 	CassandraConsistency       string        `default:"LOCAL_QUORUM" enum:"LOCAL_QUORUM,QUORUM,EACH_QUORUM,ALL" help:"Consistency level: ${enum}."`
 	CassandraSerialConsistency string        `default:"LOCAL_SERIAL" enum:"LOCAL_SERIAL,SERIAL" help:"Consistency level of conditional writes: ${enum}."`
 	CassandraTimeout           time.Duration `default:"6s" help:"Request timeout, 100ms to 1m; keep it above Cassandra's own timeouts."`
