@@ -58,6 +58,9 @@ func prepareEvent(s *site) *host {
 		h.group = group.ID
 		return err
 	})
+	if s.restartsAllNodes() {
+		h.raiseLevel()
+	}
 	hooks := client.Hooks{OnSection: func(client.FrameInfo, *wire.Section) { h.strangerAt.Store(time.Now().UnixMilli()) }}
 	for _, n := range s.cluster.nodes {
 		n.connectAsGiven(client.Options{Whole: true, Hooks: hooks})
@@ -75,6 +78,21 @@ func prepareEvent(s *site) *host {
 		},
 	})
 	return h
+}
+
+// raiseLevel makes the board private and public again, so that the host can later make it private at once. The first
+// use of a private board raises the board's level, and a node that starts alone refuses that for 10 s.
+func (h *host) raiseLevel() {
+	h.setPrivate(true)
+	h.setPrivate(false)
+	public, err := h.witness.admin().Settings(h.t.Context())
+	h.must(err)
+	for _, n := range h.cluster.nodes {
+		eventually(h.t, waitTimeout, "the node to have the public board", func() bool {
+			current, err := n.admin().Settings(h.t.Context())
+			return err == nil && current.Version == public.Version
+		})
+	}
 }
 
 // insist repeats a request until it succeeds, as a person would.

@@ -22,11 +22,13 @@ const longOutage = 8 * time.Second
 // backoff returns how the regular players reconnect. Before a node starts first, all nodes are down for a while. That
 // outage precedes the fault, but would leave a player in a pause of up to 30 s.
 func (s *site) backoff() client.Backoff {
-	if strings.HasSuffix(s.name, "starts first") {
+	if s.restartsAllNodes() {
 		return client.Backoff{Max: 4 * time.Second}
 	}
 	return client.DefaultBackoff
 }
+
+func (s *site) restartsAllNodes() bool { return strings.HasSuffix(s.name, "starts first") }
 
 // startsFirst returns a fault in which all nodes stop, and the wrongly configured node starts before the others.
 func startsFirst(misconfigure func(*site) func()) func(*site) func() {
