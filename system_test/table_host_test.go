@@ -85,13 +85,9 @@ func prepareEvent(s *site) *host {
 func (h *host) raiseLevel() {
 	h.setPrivate(true)
 	h.setPrivate(false)
-	public, err := h.witness.admin().Settings(h.t.Context())
-	h.must(err)
+	version := h.witness.settings().Version
 	for _, n := range h.cluster.nodes {
-		eventually(h.t, waitTimeout, "the node to have the public board", func() bool {
-			current, err := n.admin().Settings(h.t.Context())
-			return err == nil && current.Version == public.Version
-		})
+		eventually(h.t, waitTimeout, "the node to get the settings", func() bool { return n.status().SettingsVersion == version })
 	}
 }
 
