@@ -372,6 +372,22 @@ func TestClusterFindsUnpublishedCommits(t *testing.T) {
 	})
 }
 
+// TestClusterFindsUnannouncedSettings kills a node that has stored new settings, before it can tell the others.
+func TestClusterFindsUnannouncedSettings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newTestNet()
+		a, b, c := net.start(t, "a:1", nil), net.start(t, "b:1", nil), net.start(t, "c:1", nil)
+		net.announceView()
+		<-time.After(5 * time.Second) // the takeovers after the starts are over
+		net.locked(func() { c.cut = true })
+		c.node.change(func(s *board.Settings) { s.Frozen = true })
+		c.kill()
+		eventually(t, "the other nodes to close the board", func() bool {
+			return a.node.Settings().Frozen && b.node.Settings().Frozen
+		})
+	})
+}
+
 // TestNodesShareTheStoresSlots: more nodes have more commits in flight, but each has fewer than a single node.
 func TestNodesShareTheStoresSlots(t *testing.T) {
 	inCluster(t, 0, func(_ *testing.T, c *loadedCluster) {

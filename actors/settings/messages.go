@@ -39,7 +39,8 @@ type VersionsRead struct {
 // From: that node, or a shard or block that has seen the version in its partition's head.
 type NewerExists struct{ Version uint64 }
 
-// Reload says that the store may have versions that the node has not read. From: the shell, after a panic.
+// Reload says that the store may have versions that the node has not read. From: the shell, after a panic,
+// and the node, after a change of the cluster's members.
 type Reload struct{}
 
 // Tick gives the writer the time, so that it commits the steps that are due. From: the node's timer.

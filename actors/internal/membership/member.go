@@ -110,7 +110,8 @@ func (m *Member) ViewChanged() {
 }
 
 // TakeOver loads and publishes the stored blocks that this node owns, because a previous owner may not have
-// published its last commits. Unless a member has left, TakeOver first lets the previous owners finish their commits.
+// published its last commits. It also rereads the settings, because a node may have died between storing a version and
+// announcing it. Unless a member has left, TakeOver first lets the previous owners finish their commits.
 func (m *Member) TakeOver(change router.ViewChange) {
 	if m.node.Role != node.RolePeer {
 		return
@@ -121,6 +122,7 @@ func (m *Member) TakeOver(change router.ViewChange) {
 			return
 		}
 	}
+	m.router.ReloadSettings()
 	// A failed listing is not retried. Status messages show each node which placements it lacks, and the node then asks
 	// for those blocks.
 	if blocks, ok := m.store.ListBlocks(); ok {

@@ -144,3 +144,6 @@ func (r *Router) receiveJobRequest(m envelope.JobRequest) {
 func (r *Router) NeedSettings(version uint64) {
 	r.node.Env.Send(r.Local.Settings, settings.NewerExists{Version: version})
 }
+
+// ReloadSettings makes the settings actor look in the store for versions that no node has announced.
+func (r *Router) ReloadSettings() { r.node.Env.Send(r.Local.Settings, settings.Reload{}) }
