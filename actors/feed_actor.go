@@ -62,6 +62,9 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	case router.GetRates:
 		m.Reply(router.BlockRates{Counts: a.core.Counts(), PerSecond: a.rates.perSecond(a.monoSeconds())})
 	case feed.BlockImages:
+		if a.reloading && a.isOutdated(m) {
+			return
+		}
 		a.execute(a.core.Receive(wallMs, m))
 		a.newBlocks[m.Block] = true
 	case feed.Message:
@@ -135,11 +138,13 @@ func (a *feedActor) execute(effects []feed.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case feed.ToSubscribers:
-			if _, ok := e.Message.(feed.FramePublished); ok {
+			if m, ok := e.Message.(feed.FramePublished); ok {
+				a.rememberSequences(m.Versions)
 				a.node.Metrics.Frames.Inc()
 			}
 			if m, ok := e.Message.(feed.SettingsPublished); ok {
 				a.published = m.Rules
+				a.rememberSequences(m.Table)
 				if !a.node.Saturated.Load() {
 					a.fanout.Hurry() // so that all viewers learn of the new settings at nearly the same time
 				}

@@ -14,11 +14,13 @@ import (
 //
 // After a panic, sessions are open already. So a restarted feed says nothing until it has every block. It then sends
 // the whole board in one frame, and afterwards any newer settings. The viewers keep their picture meanwhile.
+// It ignores images that are older than that picture, because a session cannot go back to an earlier sequence.
 
 // feedMemory is the part of the feed actor that outlives a panic.
 type feedMemory struct {
-	fanout    *feed.Fanout     // so that no write permit is lost
-	published *partition.Rules // the settings that the subscribers have; nil before the first start
+	fanout    *feed.Fanout             // so that no write permit is lost
+	published *partition.Rules         // the settings that the subscribers have; nil before the first start
+	sequences map[board.ChunkID]uint64 // the sequence of each chunk that the subscribers have
 }
 
 // start makes a new core, and begins to load the board.
@@ -26,6 +28,7 @@ func (a *feedActor) start(wallMs int64) {
 	a.reloading = a.published != nil
 	if !a.reloading {
 		a.published = a.node.Rules()
+		a.sequences = map[board.ChunkID]uint64{}
 	}
 	a.core = feed.New(a.node.Meta.Epoch, a.node.Self.Incarnation, a.node.FrameNumber.Load(), a.published)
 	// Observers, such as package transport/place2017, need each placement with its user.
@@ -63,6 +66,28 @@ func (a *feedActor) loadAllBlocks(restarts int) {
 	if isRestart {
 		a.member.AwaitBlocks()
 	}
+}
+
+// rememberSequences notes which sequences the subscribers are getting.
+func (a *feedActor) rememberSequences(versions []feed.ChunkVersion) {
+	for _, version := range versions {
+		a.sequences[version.Chunk] = version.Sequence
+	}
+}
+
+// isOutdated reports whether the images lack a placement that the subscribers have. A region sends such images if
+// another node has committed to its block. The region notices that soon, and AwaitBlocks asks again.
+func (a *feedActor) isOutdated(images feed.BlockImages) bool {
+	sequences := map[board.ChunkID]uint64{} // a chunk without placements has no image
+	for _, image := range images.Chunks {
+		sequences[image.Chunk] = image.Sequence
+	}
+	for _, id := range images.Block.Chunks() {
+		if sequences[id] < a.sequences[id] {
+			return true
+		}
+	}
+	return false
 }
 
 // lacksBlocks reports whether the feed would still be loading after its next frame.
