@@ -79,8 +79,10 @@ func (c *cluster) start(ctx context.Context, serverFlags []string) error {
 			return err
 		}
 	}
-	if err := awaitFeatures(ctx, c.nodes[clusterNodes-1]); err != nil {
-		return err
+	for _, node := range c.nodes {
+		if err := awaitFeatures(ctx, node); err != nil {
+			return err
+		}
 	}
 	listener, err := net.Listen("tcp", c.address)
 	if err != nil {
