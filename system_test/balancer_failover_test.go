@@ -28,11 +28,13 @@ type floatingSite struct {
 	haproxies map[int]*testprocess.Process // by namespace
 }
 
+// startFloatingSite lets the machine with the highest address take the floating address first. If that machine is cut
+// off, it takes the address back on its return, which is the harder case.
 func startFloatingSite(t *testing.T) *floatingSite {
 	w := newNetwork(t, 2*balancedNodes)
 	s := &floatingSite{t: t, network: w, address: w.address(w.nodes), haproxies: map[int]*testprocess.Process{}}
 	startBalancedNodes(t, w)
-	for i := balancedNodes; i < w.nodes; i++ {
+	for i := w.nodes - 1; i >= balancedNodes; i-- {
 		s.haproxies[i] = w.runHAProxy(t, i, "443")
 		dir := t.TempDir()
 		config := filepath.Join(dir, "keepalived.conf")
@@ -44,6 +46,7 @@ func startFloatingSite(t *testing.T) *floatingSite {
 			args = append(args, "--"+flag, filepath.Join(dir, flag))
 		}
 		w.run(t, i, nil, "keepalived", args...)
+		s.awaitHolder()
 	}
 	return s
 }
