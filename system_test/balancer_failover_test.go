@@ -20,6 +20,9 @@ import (
 // failoverMax is the time within which the manual promises that players place again.
 const failoverMax = 20 * time.Second
 
+// holderMessageEvery is advert_int in keepalived.conf.
+const holderMessageEvery = 2 * time.Second
+
 // floatingSite is three balancers with keepalived, in front of three nodes. Each has a namespace of its own.
 type floatingSite struct {
 	t         *testing.T
@@ -65,13 +68,18 @@ func (s *floatingSite) holders() (namespaces []int) {
 // awaitHolder waits until exactly one namespace has the floating address, and returns that namespace.
 func (s *floatingSite) awaitHolder() int {
 	s.t.Helper()
-	var holders []int
-	eventually(s.t, balancerTimeout, "one holder of the address", func() bool {
+	return s.awaitHolders(1)[0]
+}
+
+// awaitHolders waits until that many namespaces have the floating address, and returns them.
+func (s *floatingSite) awaitHolders(count int) (holders []int) {
+	s.t.Helper()
+	eventually(s.t, balancerTimeout, fmt.Sprintf("%d machines to hold the address", count), func() bool {
 		<-time.After(scrapePause)
 		holders = s.holders()
-		return len(holders) == 1
+		return len(holders) == count
 	})
-	return holders[0]
+	return holders
 }
 
 // The board stays reachable when the balancer's machine is cut off, or when HAProxy dies there.
@@ -100,7 +108,7 @@ func TestBalancerFailsOver(t *testing.T) {
 		<-time.After(3 * time.Second)
 		s.network.setSwitch("up")
 		placeAfter("an outage of the switch")
-		<-time.After(2 * time.Second) // until the holder has sent its next message
+		<-time.After(holderMessageEvery) // until the holder has sent its next message
 	}
 	if losses := player.Stats().Losses; losses > 0 || s.awaitHolder() != first {
 		t.Errorf("after short outages, the player has lost %d connections, and %v hold the address", losses, s.holders())
@@ -111,6 +119,16 @@ func TestBalancerFailsOver(t *testing.T) {
 	plugIn()
 	second := s.awaitHolder()
 	placeAfter("that machine's return")
+
+	// The machine returns just after a message of the other holder, so the other holder is the first to notice.
+	plugIn = s.network.unplug(second)
+	s.awaitHolders(2)
+	firstMessage := time.Now()
+	placeAfter("the holder was cut off again")
+	<-time.After(holderMessageEvery - time.Since(firstMessage)%holderMessageEvery + scrapePause)
+	plugIn()
+	second = s.awaitHolder()
+	placeAfter("its second return")
 
 	if err := s.haproxies[second].Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
