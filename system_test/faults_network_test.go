@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -37,6 +38,7 @@ type partition struct {
 	// members is how many serving members each node must see during the partition. 0 means not checked.
 	members [clusterNodes]int
 	// available lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
+	// nil means one node, which the nodes choose themselves.
 	available []int
 }
 
@@ -47,12 +49,12 @@ var (
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts) },
 		members: [...]int{2, 2, 0}, available: []int{0, 1},
 	}
+	// The nodes lose each other at different moments. A node that has seen a larger side meanwhile stays out.
 	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {
 			return slices.Concat(w.between(2, []int{0, 1}, allPorts), w.between(0, []int{1}, allPorts))
 		},
-		members: [...]int{1, 1, 1}, available: []int{0, 1, 2},
 	}
 	oneLinkCut = partition{
 		what:      "the first two nodes are cut off from each other, the third reaches both",
@@ -95,6 +97,9 @@ func (tr *trial) cut(w *network, p partition) {
 	endFault := tr.fault("%s", p.what)
 	w.cut(p.drops(w)...)
 	begin := time.Now()
+	if p.available == nil {
+		p.available = []int{tr.awaitOnlyNodeInBalancer()}
+	}
 	tr.storm.awaitUsers(tr.usersOn(p.available))
 	placedAgain := time.Since(begin)
 	for i, n := range tr.cluster.nodes {
@@ -115,6 +120,35 @@ func (tr *trial) cut(w *network, p partition) {
 	round := func(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
 	tr.note("%s: users of available nodes placed after %v; the views settled after %v; they placed again after %v; all users placed %v after healing",
 		p.what, round(placedAgain), round(seen), round(settled), round(time.Since(healed)))
+}
+
+// awaitOnlyNodeInBalancer waits until a node serves alone, its users place, and no other node passes the balancer's
+// check. It returns that node.
+func (tr *trial) awaitOnlyNodeInBalancer() int {
+	tr.t.Helper()
+	var passing []int
+	why := poll(waitTimeout, func() string {
+		<-time.After(scrapePause)
+		passing = nil
+		for i, n := range tr.cluster.nodes {
+			if n.fetch(http.MethodGet, "/readyz?for=balancer", "").status == http.StatusOK {
+				passing = append(passing, i)
+			}
+		}
+		if len(passing) != 1 {
+			return fmt.Sprintf("the nodes %v pass the balancer's check, want one", passing)
+		}
+		if serving := tr.cluster.nodes[passing[0]].metrics()[`placed_cluster_members{state="serving"}`]; serving != 1 {
+			return fmt.Sprintf("node %d sees %v serving members, want only itself", passing[0], serving)
+		}
+		const placeWithin = 5 * time.Second // otherwise ask again, because another node may have won meanwhile
+		return stuckUser(tr.usersOn(passing), placeWithin)
+	})
+	if why != "" {
+		tr.storm.violated("I9", "after %v, %s", waitTimeout, why)
+		tr.t.FailNow()
+	}
+	return passing[0]
 }
 
 // usersOn returns the users who place through some of the nodes.
