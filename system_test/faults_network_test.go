@@ -21,7 +21,9 @@ import (
 var networkScenarios = []scenario{
 	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority) }},
 	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(allIsolated, oneLinkCut) }},
-	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut, allMessagesCut) }},
+	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut) }},
+	// This cut needs a cluster of its own. After messagesCut, the third node would count as unstable, and stay out for 30 s.
+	{name: "network without messages", run: func(tr *trial) { tr.runPartitions(allMessagesCut) }},
 }
 
 // All nodes use the same ports, since each has its own address.
