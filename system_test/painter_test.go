@@ -147,9 +147,13 @@ func (s *storm) placeOne(u *painter) (board.PlaceOutcome, error) {
 	sent := time.Since(s.recorder.began)
 	u.setActivity("waiting up to %v for the answer to %v", answerTimeout, at)
 	u.sentAt.Store(time.Now().UnixMilli())
+	resentBefore := u.first.Stats().PlacesResent
 	o, err := u.first.Place(ctx, at, colour)
 	p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
-	if err != nil {
+	// A node recognizes a retry only until the user's next placement. After that, its refusal says nothing about the first copy.
+	wasResent := u.first.Stats().PlacesResent > resentBefore
+	retryCameTooLate := wasResent && o.Code == board.CodeSuperseded && o.NextTurn > o.Turn+1
+	if err != nil || retryCameTooLate {
 		p.Copies = uncounted
 	}
 	s.recorder.Account(u.name).Sent(p)
