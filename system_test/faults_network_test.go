@@ -21,9 +21,10 @@ import (
 var networkScenarios = []scenario{
 	{name: "network", short: true, run: func(tr *trial) { tr.runPartitions(minority) }},
 	{name: "network cut both ways", run: func(tr *trial) { tr.runPartitions(allIsolated, oneLinkCut) }},
-	{name: "network cut by port", run: func(tr *trial) { tr.runPartitions(gossipCut, messagesCut) }},
-	// This cut needs a cluster of its own. After messagesCut, the third node would count as unstable, and stay out for 30 s.
-	{name: "network without messages", run: func(tr *trial) { tr.runPartitions(allMessagesCut) }},
+	// Each of these cuts needs its own cluster, because a node that is cut off twice counts as unstable, and stays out for 30 s.
+	{name: "one node without gossip", run: func(tr *trial) { tr.runPartitions(gossipCut) }},
+	{name: "one node without messages", run: func(tr *trial) { tr.runPartitions(messagesCut) }},
+	{name: "all nodes without messages", run: func(tr *trial) { tr.runPartitions(allMessagesCut) }},
 }
 
 // All nodes use the same ports, since each has its own address.
