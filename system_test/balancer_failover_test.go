@@ -20,8 +20,8 @@ import (
 // failoverMax is the time within which the manual promises that players place again.
 const failoverMax = 20 * time.Second
 
-// holderMessageEvery is advert_int in keepalived.conf.
-const holderMessageEvery = 2 * time.Second
+// advertInterval is the time between two VRRP advertisements of the address's holder: advert_int in keepalived.conf.
+const advertInterval = 2 * time.Second
 
 // floatingSite is three balancers with keepalived, in front of three nodes. Each has a namespace of its own.
 type floatingSite struct {
@@ -108,7 +108,7 @@ func TestBalancerFailsOver(t *testing.T) {
 		<-time.After(3 * time.Second)
 		s.network.setSwitch("up")
 		placeAfter("an outage of the switch")
-		<-time.After(holderMessageEvery) // until the holder has sent its next message
+		<-time.After(advertInterval) // until the holder has sent its next message
 	}
 	if losses := player.Stats().Losses; losses > 0 || s.awaitHolder() != first {
 		t.Errorf("after short outages, the player has lost %d connections, and %v hold the address", losses, s.holders())
@@ -120,12 +120,13 @@ func TestBalancerFailsOver(t *testing.T) {
 	second := s.awaitHolder()
 	placeAfter("that machine's return")
 
-	// The machine returns just after a message of the other holder, so the other holder is the first to notice.
+	// The cut-off machine returns just after the new holder's advertisement. So its own advertisement comes next, and
+	// the new holder gives up the address before the returning machine has heard of it.
 	plugIn = s.network.unplug(second)
 	s.awaitHolders(2)
-	firstMessage := time.Now()
+	firstAdvert := time.Now()
 	placeAfter("the holder was cut off again")
-	<-time.After(holderMessageEvery - time.Since(firstMessage)%holderMessageEvery + scrapePause)
+	<-time.After(advertInterval - time.Since(firstAdvert)%advertInterval + scrapePause)
 	plugIn()
 	second = s.awaitHolder()
 	placeAfter("its second return")

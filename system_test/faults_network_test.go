@@ -41,7 +41,7 @@ type partition struct {
 	// members is how many serving members each node must see during the partition. 0 means not checked.
 	members [clusterNodes]int
 	// available lists the nodes whose users must still be able to place. Other users may be refused, but never get a false answer.
-	// nil means one node, which the nodes choose themselves.
+	// nil means that exactly one node must take players, and that it may be any node.
 	available []int
 }
 
@@ -52,7 +52,7 @@ var (
 		drops:   func(w *network) []drop { return w.between(2, []int{0, 1}, allPorts) },
 		members: [...]int{2, 2, 0}, available: []int{0, 1},
 	}
-	// The nodes lose each other at different moments. A node that has seen a larger side meanwhile stays out.
+	// The nodes lose each other at different moments. A node that briefly sees a larger side keeps answering 503.
 	allIsolated = partition{
 		what: "every node is cut off from every other",
 		drops: func(w *network) []drop {

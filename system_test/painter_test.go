@@ -150,7 +150,7 @@ func (s *storm) placeOne(u *painter) (board.PlaceOutcome, error) {
 	resentBefore := u.first.Stats().PlacesResent
 	o, err := u.first.Place(ctx, at, colour)
 	p := ledger.Placement{Turn: o.Turn, Nonce: o.Nonce, At: at, Colour: colour, Copies: 1, Sent: sent}
-	// A node recognizes a retry only until the user's next placement. After that, its refusal says nothing about the first copy.
+	// A node recognizes a retry only until the user's next placement. A later retry is refused even if the first copy was accepted.
 	wasResent := u.first.Stats().PlacesResent > resentBefore
 	retryCameTooLate := wasResent && o.Code == board.CodeSuperseded && o.NextTurn > o.Turn+1
 	if err != nil || retryCameTooLate {
