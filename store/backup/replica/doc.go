@@ -4,8 +4,8 @@
 // seconds (ADR 0036). Cassandra offers no feed of its writes, so a Periodic uploads the whole board each time
 // (ADR 0046). Both write the same format.
 //
-// Read the terms below, and then Sender.Round and Restore. ARCHITECTURE.md lists what the backup promises, and TestSim
-// checks those promises.
+// Read the terms below, and then Sender.Round and Restore. docs/contributing/backup-rules.md lists what the backup
+// promises, and TestSim checks those promises.
 //
 // # Bases, logs and copies
 //

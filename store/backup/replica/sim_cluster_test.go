@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// This file simulates a cluster, and checks the rules for its copies in ARCHITECTURE.md.
+// This file simulates a cluster, and checks the rules for its copies in docs/contributing/backup-rules.md.
 
 const (
 	// simClusterEvery is how many seeds of TestSim share one run of a cluster.

@@ -87,7 +87,7 @@ func (s *simServer) stop() error {
 	return s.sender.LastRound(ctx)
 }
 
-// The bounds of ARCHITECTURE.md, for one process.
+// The bounds of docs/contributing/backup-rules.md, for one process.
 const (
 	listingsAnHour    = 150 // and one for every checkIntervals intervals
 	basesAnHour       = 30  // attempts

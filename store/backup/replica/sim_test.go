@@ -21,7 +21,8 @@ import (
 // simSeedsDefault keeps `go test` quick. PLACED_SIM_SEEDS sets another number, and PLACED_SIM_SEED replays one seed.
 const simSeedsDefault = 60
 
-// TestSim runs servers, clusters and their bucket in virtual time, and checks the backup's rules in ARCHITECTURE.md.
+// TestSim runs servers, clusters and their bucket in virtual time, and checks the rules in
+// docs/contributing/backup-rules.md.
 // A failure means that operators could trust a copy that they cannot restore, or get a large bill.
 func TestSim(t *testing.T) {
 	first, count := uint64(1), uint64(simSeedsDefault)
