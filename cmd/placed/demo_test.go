@@ -82,7 +82,7 @@ func (d *testDemo) firstPicture(report string) moderation.Party {
 	return found.Parties[0]
 }
 
-// removeTroll does what the README says: it bans the people of a report's first picture. It returns their names.
+// removeTroll does what docs/demo.md says: it bans the people of a report's first picture. It returns their names.
 func (d *testDemo) removeTroll(report string) (names []board.UserID) {
 	d.t.Helper()
 	ctx := d.t.Context()
