@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -13,9 +14,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors/envelope"
-	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -30,6 +29,7 @@ type testNet struct {
 	random  *rand.Rand
 
 	unreachable bool // every Send fails
+	losesAll    any  // no message of this value's type arrives
 }
 
 // member is the Network of one node.
@@ -44,9 +44,6 @@ type member struct {
 	served      bool // it has served at some time
 	dead        bool // the others consider it dead
 	cut         bool // nothing reaches it, nothing leaves it
-
-	lacksFacts bool // the node stands for a release that cannot decode player.Facts
-	lacksTurns bool // the node stands for a release that neither sends nor decodes envelope.TurnBegun
 }
 
 func newTestNet() *testNet {
@@ -127,7 +124,7 @@ func (m *member) Members() []MemberInfo {
 			leaving := other.node != nil && other.node.Draining()
 			peers = append(peers, MemberInfo{
 				Address: other.address, Incarnation: other.incarnation, Serving: other.serving, Leaving: leaving,
-				Version: other.version, Level: other.level(),
+				Version: other.version,
 			})
 		}
 	}
@@ -145,14 +142,8 @@ func (m *member) Send(to string, data []byte) bool {
 		return true
 	}
 	receiver := m.net.members[i]
-	if receiver.lacksFacts && hasFacts(data) {
+	if m.net.losesAll != nil && hasTypeOf(data, m.net.losesAll) {
 		return true
-	}
-	if m.lacksTurns && isTurnReport(data) {
-		return true
-	}
-	if receiver.lacksTurns && isTurnReport(data) {
-		receiver.node.t.Error("an older node got a message that it cannot decode")
 	}
 	bytes := slices.Clone(data)
 	time.AfterFunc(time.Duration(1+m.net.random.IntN(5))*time.Millisecond, func() {
@@ -166,27 +157,10 @@ func (m *member) Send(to string, data []byte) bool {
 	return true
 }
 
-func (m *member) level() int {
-	if m.lacksFacts {
-		return feature.PlayerFactsLevel - 1
-	}
-	if m.lacksTurns {
-		return feature.TurnReportsLevel - 1
-	}
-	return feature.Level()
-}
-
-func isTurnReport(data []byte) bool {
+// hasTypeOf reports whether an envelope holds a message of the example's type.
+func hasTypeOf(data []byte, example any) bool {
 	message, _ := envelope.Decode(data)
-	_, ok := message.(envelope.TurnBegun)
-	return ok
-}
-
-func hasFacts(data []byte) bool {
-	message, _ := envelope.Decode(data)
-	addressed, _ := message.(user.Addressed)
-	place, _ := addressed.Message.(user.PlaceTile)
-	return place.Facts != player.Facts{}
+	return reflect.TypeOf(message) == reflect.TypeOf(example)
 }
 
 func (m *member) Serve(on bool) {

@@ -321,23 +321,6 @@ func TestUnreachableOwner(t *testing.T) {
 	})
 }
 
-// TestNonMemberJoins: the status names a node that writes without being a member, until it joins. The others stay ready.
-func TestNonMemberJoins(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newTestNet()
-		a := n.start(t, "a", nil)
-		if !a.node.health.CheckWinner("b") || !a.node.Readiness().Ready {
-			t.Errorf("after a commit by a non-member: got %+v, want ready", a.node.Readiness())
-		}
-		a.wantFaults("b cut")
-		b := n.start(t, "b", nil)
-		a.wantFaults()
-		n.locked(func() { b.cut = true })
-		n.announceView()
-		a.wantFaults() // its old commit says nothing about why it has left
-	})
-}
-
 // TestClusterFindsUnpublishedCommits cuts a node off from the others, but not from the store. It commits placements and dies before it can publish
 // them. The others must find them without a membership change or further placements.
 func TestClusterFindsUnpublishedCommits(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -31,16 +32,23 @@ func withTwoNodes(t *testing.T, do func(t *testing.T, jobsNode, other *member, a
 }
 
 // Otherwise tile cards, the event stream, the rankings and the past each read every commit from Cassandra.
-// A node of another release could not decode the message, and would count and log an error.
-// Even without the commit, a node must learn how far the journal goes. Its past would otherwise lack the placement.
-func TestNodesGetTheCommitsOfTheirOwnRelease(t *testing.T) {
-	for version, wantKept := range map[string]bool{"": true, "0.5.0": false} {
+// An upgrade must not add that load either.
+// Even if the commit gets lost, a node must learn how far the journal goes. Its past would otherwise lack the tile.
+func TestNodesGetEachOthersCommits(t *testing.T) {
+	for name, c := range map[string]struct {
+		version string
+		lost    any
+	}{
+		"the same version": {},
+		"another version":  {version: "another version"},
+		"lost commits":     {lost: envelope.RecentCommits{}},
+	} {
 		withTwoNodes(t, func(t *testing.T, jobsNode, other *member, atOther board.Point) {
 			var atJobsNode board.Point
 			for i := 0; !jobsNode.node.router.OwnsBlock(atJobsNode.Block()); i++ {
 				atJobsNode = board.Point{X: i % 3 * board.BlockSize, Y: i / 3 * board.BlockSize}
 			}
-			jobsNode.net.locked(func() { jobsNode.version = version })
+			jobsNode.net.locked(func() { jobsNode.version, jobsNode.net.losesAll = c.version, c.lost })
 			other.node.wantAccepted(other.node.place("ann", 1, 1, atOther.X, atOther.Y))
 			other.node.wantAccepted(other.node.place("bob", 1, 1, atJobsNode.X, atJobsNode.Y))
 			<-time.After(time.Second)
@@ -53,12 +61,12 @@ func TestNodesGetTheCommitsOfTheirOwnRelease(t *testing.T) {
 				}
 				onlyMemory := receiver.node.Cached(mem.New())
 				inMemory := firstEntry(onlyMemory)
-				if kept := bytes.Equal(inMemory, firstEntry(other.node.node.Store)); kept != wantKept {
-					t.Errorf("version %q: the node has %x in memory", version, inMemory)
+				if kept := bytes.Equal(inMemory, firstEntry(other.node.node.Store)); kept != (c.lost == nil) {
+					t.Errorf("%s: the node has %x in memory", name, inMemory)
 				}
 				head, err := onlyMemory.(store.Follower).Seen().Head(t.Context(), store.Block(at.Block()))
 				if err != nil || head.Version != 1 {
-					t.Errorf("version %q: the node has seen %d commits, want 1: %v", version, head.Version, err)
+					t.Errorf("%s: the node has seen %d commits, want 1: %v", name, head.Version, err)
 				}
 			}
 		})

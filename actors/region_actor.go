@@ -111,8 +111,7 @@ func (a *regionActor) passToBlock(ctx actor.Context, wallMs int64, m region.Mess
 		a.node.Metrics.Reloads.WithLabelValues("block").Inc()
 		// A block that loses a conflict forwards placements to the winning node for a while. If the winner has left the
 		// cluster, end the forwarding at once, as a change of the cluster's members would.
-		winnerGone := a.health.CheckWinner(b.Winner())
-		if winnerGone {
+		if a.router.IsGone(b.Winner()) {
 			a.execute(ctx, b.ViewChanged(wallMs))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store/mem"
@@ -58,12 +59,15 @@ func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
 		// A report and its answer must not overtake each other, so commits take longer than the network.
 		owner.node.scriptStore(func(mem.Call) mem.Outcome { return mem.Normal().After(10 * time.Millisecond) })
 		var previousMs int64
-		for i, c := range []struct{ via, older *member }{
-			{owner, nil}, {other, nil}, {owner, nil}, {other, owner}, {other, other}, {other, nil},
+		for i, c := range []struct {
+			via  *member
+			lost any
+		}{
+			{owner, nil}, {other, nil}, {owner, nil}, {other, envelope.TurnBegun{}}, {other, nil},
 		} {
-			net.locked(func() { owner.lacksTurns, other.lacksTurns = c.older == owner, c.older == other })
+			net.locked(func() { net.losesAll = c.lost })
 			var want [2]int64
-			if c.older == nil {
+			if c.lost == nil {
 				want = [2]int64{int64(i + 1), previousMs}
 			}
 			previousMs = time.Now().UnixMilli()
@@ -83,36 +87,33 @@ func TestCallerLearnsTheTurnOrZeros(t *testing.T) {
 	})
 }
 
-// During an upgrade, newcomers must wait, and then be able to place, whichever release owns their shard.
+// Newcomers must wait, and then be able to place, whichever node owns their shard.
 func TestNewcomersWaitThroughAnotherNode(t *testing.T) {
-	for _, ownerIsOlder := range []bool{false, true} {
-		synctest.Test(t, func(t *testing.T) {
-			const waitMs = 10_000
-			withWait := func(c *Config) { c.Board.CooldownMs, c.Board.NewcomerWaitMs = 0, waitMs }
-			net := newTestNet()
-			via, owner := net.start(t, "a:1", withWait), net.start(t, "b:1", withWait)
-			<-time.After(2 * time.Second)
-			if via.node.Sessions.router.OwnsShard(board.UserID("ann").Shard()) {
-				via, owner = owner, via
-			}
-			net.locked(func() { owner.lacksFacts = ownerIsOlder })
-			place := func(facts player.Facts) board.PlaceOutcome {
-				ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-				defer cancel()
-				return via.node.Place(ctx, board.PlaceRequest{User: "ann", Nonce: 1}, player.Sender{Facts: facts})
-			}
+	synctest.Test(t, func(t *testing.T) {
+		const waitMs = 10_000
+		withWait := func(c *Config) { c.Board.CooldownMs, c.Board.NewcomerWaitMs = 0, waitMs }
+		net := newTestNet()
+		via, owner := net.start(t, "a:1", withWait), net.start(t, "b:1", withWait)
+		<-time.After(2 * time.Second)
+		if via.node.Sessions.router.OwnsShard(board.UserID("ann").Shard()) {
+			via = owner
+		}
+		place := func(facts player.Facts) board.PlaceOutcome {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			defer cancel()
+			return via.node.Place(ctx, board.PlaceRequest{User: "ann", Nonce: 1}, player.Sender{Facts: facts})
+		}
 
-			facts := player.Facts{ArrivedMs: time.Now().UnixMilli(), WaitMs: waitMs}
-			refusal := via.node.want(place(facts), board.VerdictRefused, board.CodeCooldown)
-			if coreHasDecided := refusal.NextTurn != 0; coreHasDecided == ownerIsOlder || refusal.WaitMs < waitMs/2 {
-				t.Errorf("the owner is older: %t, and the refusal is %+v", ownerIsOlder, refusal)
-			}
-			skipping := board.PlaceRequest{User: "ann", Turn: 2, Nonce: 2}
-			outcome := via.node.Place(t.Context(), skipping, player.Sender{Facts: facts})
-			via.node.want(outcome, board.VerdictRefused, board.CodeTurn)
+		facts := player.Facts{ArrivedMs: time.Now().UnixMilli(), WaitMs: waitMs}
+		refusal := via.node.want(place(facts), board.VerdictRefused, board.CodeCooldown)
+		if refusal.NextTurn == 0 || refusal.WaitMs < waitMs/2 {
+			t.Errorf("the refusal %+v lacks the next turn or the wait", refusal)
+		}
+		skipping := board.PlaceRequest{User: "ann", Turn: 2, Nonce: 2}
+		outcome := via.node.Place(t.Context(), skipping, player.Sender{Facts: facts})
+		via.node.want(outcome, board.VerdictRefused, board.CodeTurn)
 
-			<-time.After(waitMs * time.Millisecond)
-			via.node.wantAccepted(place(facts))
-		})
-	}
+		<-time.After(waitMs * time.Millisecond)
+		via.node.wantAccepted(place(facts))
+	})
 }

@@ -43,7 +43,7 @@ func TestMalformedEnvelopesAreLogged(t *testing.T) {
 func TestStaleStatusIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newTestNet().start(t, "a:1", nil).node
-		late := envelope.NodeStatus{Full: true, WallMs: time.Now().UnixMilli()}
+		late := envelope.NodeStatus{Full: true}
 		for shard := range board.Shards {
 			late.Shards = append(late.Shards, envelope.ShardStatus{Shard: shard})
 		}

@@ -102,12 +102,9 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		a.execute(ctx, wallMs, a.core.Receive(wallMs, m))
 		// A core that loses a conflict starts a new generation, and forwards requests to the winner for a while. If the
 		// winner has left the cluster, the core should reload at once instead.
-		// An unload without a conflict also starts a generation. Winner is then empty, so nothing is recorded.
-		if a.core.Generation() != generation {
-			winnerGone := a.health.CheckWinner(a.core.Winner())
-			if winnerGone {
-				a.execute(ctx, wallMs, a.core.StopYielding(wallMs))
-			}
+		// An unload without a conflict also starts a generation. Winner is then empty.
+		if a.core.Generation() != generation && a.router.IsGone(a.core.Winner()) {
+			a.execute(ctx, wallMs, a.core.StopYielding(wallMs))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestPacketGolden pins the bytes of version 2, which older builds must still understand.
+// TestPacketGolden pins the bytes of version 2, which the previous release must understand.
 func TestPacketGolden(t *testing.T) {
 	p := packet{kind: packetMessages, board: "b1", protocol: 300, from: "h:1", fromIncarnation: 1, toIncarnation: 0xff}
 	b := appendBytes(appendBytes(p.appendHeader(nil), "one"), "")

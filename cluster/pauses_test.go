@@ -5,18 +5,15 @@ import (
 	"time"
 )
 
-// A reload after each hiccup would make a busy node later still.
-func TestOnlyLongPausesOrOtherReleasesNeedAReload(t *testing.T) {
-	a := startNode(t)
-	b := startNode(t, a.GossipAddress())
-	awaitView(t, a, b)
-	if a.mayHaveBeenDropped(3*time.Second) || !a.mayHaveBeenDropped(4*time.Second) {
-		t.Error("among nodes of one release, the limit is not between 3 and 4 s")
-	}
-	older := startWith(t, func(c *Config) { c.Join, c.Version = []string{a.GossipAddress()}, "0.6.0" })
-	awaitView(t, a, b, older)
-	if !a.mayHaveBeenDropped(time.Second) {
-		t.Error("the node trusts an older release to be patient")
+// A reload after each hiccup would make a busy node later still. An upgrade must not cause such reloads either.
+func TestOnlyLongPausesNeedAReload(t *testing.T) {
+	for _, version := range []string{"", "another version"} {
+		a := startNode(t)
+		b := startWith(t, func(c *Config) { c.Join, c.Version = []string{a.GossipAddress()}, version })
+		awaitView(t, a, b)
+		if a.mayHaveBeenDropped(3*time.Second) || !a.mayHaveBeenDropped(4*time.Second) {
+			t.Errorf("beside a node of version %q, the limit is not between 3 and 4 s", version)
+		}
 	}
 }
 

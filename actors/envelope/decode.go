@@ -362,7 +362,9 @@ func (d *decoder) images() any {
 }
 
 func (d *decoder) nodeStatus() any {
-	m := NodeStatus{SettingsVersion: d.uint(), WallMs: d.int(), Full: d.flag()}
+	m := NodeStatus{SettingsVersion: d.uint()}
+	d.int() // an unused field
+	m.Full = d.flag()
 	for _, n := range []*int{&m.Online, &m.Sessions, &m.Regions, &m.BlocksLoaded, &m.Users, &m.Condition} {
 		*n = int(d.upTo(1 << 32))
 	}

@@ -40,13 +40,12 @@ const (
 	kindJobsReply
 	kindShardReleased
 	// The next two kinds are kindAnswered and kindUserStatus, followed by board.Turns. They are sent only if the board
-	// lets users save turns. That feature stays off until every node knows these kinds.
+	// lets users save turns.
 	kindAnsweredWithTurns
 	kindUserStatusWithTurns
 	kindWatcherShare
 	kindRecentCommits
-	// kindPlaceTileWithFacts is kindPlaceTile, followed by player.Facts. Only nodes whose feature level is at least
-	// feature.PlayerFactsLevel can decode this kind.
+	// kindPlaceTileWithFacts is kindPlaceTile, followed by player.Facts. It is sent unless the facts are empty.
 	kindPlaceTileWithFacts
 	kindClockProbe
 	kindClockReply
@@ -346,7 +345,7 @@ func (e *encoder) images(m feed.BlockImages) {
 
 func (e *encoder) nodeStatus(m *NodeStatus) {
 	e.uint(m.SettingsVersion)
-	e.int(m.WallMs)
+	e.int(0) // an unused field, which keeps the layout
 	e.flag(m.Full)
 	for _, n := range []int{m.Online, m.Sessions, m.Regions, m.BlocksLoaded, m.Users, m.Condition} {
 		e.count(n)

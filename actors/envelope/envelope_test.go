@@ -85,7 +85,7 @@ func envelopeCases() map[string]any {
 		"turn begun":  TurnBegun{To: 5, Nonce: 42, Turn: 3, PreviousMs: 1_700_000_000_000},
 		"watchers":    WatcherShare{Count: 10_000_000},
 		"node": NodeStatus{
-			SettingsVersion: 3, WallMs: 1_700_000_000_000, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
+			SettingsVersion: 3, Full: true, Online: 5, Sessions: 6, Regions: 7, BlocksLoaded: 8, Users: 9, Condition: 10,
 			Ready: true, Shards: []ShardStatus{{Shard: 64, Version: 2, PendingWithOldSettings: 1}}, Blocks: []feed.BlockCount{{Block: tile.Block(), Placements: 1 << 33}},
 		},
 		"tile asked": TileRequest{At: tile, To: ref},
@@ -138,6 +138,18 @@ func TestEnvelopes(t *testing.T) {
 	}
 	if len(cases) > 0 || len(kinds) != int(kindTurnBegun) {
 		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindTurnBegun)
+	}
+}
+
+// A node of the previous release puts its clock into the unused field. Its status must still decode.
+func TestUnusedFieldOfAStatusIsSkipped(t *testing.T) {
+	b, err := hex.DecodeString("010c0380a0abfef9620105060708090a01014002010181028080808020")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := Decode(b)
+	if want := envelopeCases()["node"]; err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
 }
 

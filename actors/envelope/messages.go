@@ -21,23 +21,20 @@ type PublishedBatches struct{ Batches []feed.PlacementsPublished }
 
 // RecentCommits contains the blocks' new commits, so that other nodes need not read them from the store. The sender's
 // next PublishedBatches has the same placements. To: the block cache of each other node.
-// Releases up to 0.5.0 cannot decode this message, so it is sent only between nodes of the same release.
 type RecentCommits struct{ Commits []store.BlockEntry }
 
 // NodeStatus is the status that a node sends to all other nodes once a second.
 // News that should not wait, such as new settings, is sent at once in a partial status.
 type NodeStatus struct {
 	SettingsVersion uint64
-	WallMs          int64 // the sender's wall clock, in Unix milliseconds
-	Full            bool  // false in a partial status, which sets at most SettingsVersion, Blocks and Condition
-	Online          int   // how many people are connected to the sender
+	Full            bool // false in a partial status, which sets at most SettingsVersion, Blocks and Condition
+	Online          int  // how many people are connected to the sender
 	Sessions        int
 	Regions         int
 	BlocksLoaded    int
 	Users           int // how many user actors run on the sender
 	// Condition is a bit set of findings about a node's health (fitness.Condition). In a full status, it describes the
 	// sender. A partial status uses this field to tell the receiver that the receiver has crashed repeatedly.
-	// Releases up to 0.5.0 ignore this field.
 	Condition int
 	Ready     bool
 	Shards    []ShardStatus     // the shards that the sender owns
@@ -45,12 +42,11 @@ type NodeStatus struct {
 }
 
 // WatcherShare is the sender's part of the count of watchers, which are browsers that poll instead of holding a
-// websocket. It accompanies each full NodeStatus, unless Count is 0. A node of an older release drops this message, and
-// logs a decoding error.
+// websocket. It accompanies each full NodeStatus, unless Count is 0.
 type WatcherShare struct{ Count int }
 
 // TurnBegun has the arguments for the player.OnTurn of a placement. From: the owner of the user's shard. To: the node
-// of the session, if its feature level is at least feature.TurnReportsLevel.
+// of the session.
 type TurnBegun struct {
 	To         wire.SessionID
 	Nonce      uint64 // identifies the placement
@@ -58,7 +54,7 @@ type TurnBegun struct {
 	PreviousMs int64 // the time of the user's previous placement, in Unix milliseconds
 }
 
-// ClockProbe asks a node for its time. Releases up to 0.6.0 cannot decode it. Answer: ClockReply.
+// ClockProbe asks a node for its time. Answer: ClockReply.
 type ClockProbe struct {
 	SentMs int64 // the sender's monotonic clock
 }

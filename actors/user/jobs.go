@@ -302,7 +302,7 @@ func (l *jobList) resolveUndo(j *job) error {
 	return fmt.Errorf("actors: undo job: %w: there is no job %q", board.ErrRefused, j.Undoes)
 }
 
-// fillUsers copies j.User to an empty j.Users. Nodes of older releases send only j.User.
+// fillUsers copies j.User to an empty j.Users. A rollback without Users would revert the placements of everybody.
 func fillUsers(j *board.Job) {
 	if j.Users == "" && j.User != "" {
 		j.Users = board.NewUserList(j.User)
@@ -328,7 +328,7 @@ func CheckJob(j *board.Job) error {
 			return fmt.Errorf("actors: start job: %w: user %q: %w", board.ErrRefused, user, err)
 		}
 	}
-	if len(users) > 0 && j.User != users[0] { // older releases read only j.User
+	if len(users) > 0 && j.User != users[0] {
 		return fmt.Errorf("actors: start job: %w: user %q is not the first of the users", board.ErrRefused, j.User)
 	}
 	if r := j.Rect; !r.Valid() && j.Undoes == "" { // an undo gets its rectangle from resolveUndo

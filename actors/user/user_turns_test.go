@@ -32,7 +32,7 @@ func TestStatusCountsSavedTurns(t *testing.T) {
 		}
 	}
 	if got := Status(coretest.StartMs, alice, &store.UserRow{}, coretest.Rules(nil, nil), coretest.NodeA); got.Turns != (board.Turns{}) {
-		t.Errorf("a board without saved turns reports %+v, which older nodes cannot decode", got.Turns)
+		t.Errorf("a board without saved turns reports %+v, want no turns", got.Turns)
 	}
 }
 

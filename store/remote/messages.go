@@ -48,7 +48,7 @@ type request struct {
 
 // reply holds the results of one call. A page may hold both items and the error that came after them.
 type reply struct {
-	Server    uint64 // the Server's ID; 0 from an older release
+	Server    uint64 // the Server's ID
 	Restarted bool   // the request names another Server, so it was refused
 	Err       *storeError
 	Meta      store.Meta

@@ -100,9 +100,6 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 // Row implements store.Store.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
 	r, err := s.call(ctx, request{Method: methodRow, Partition: p, Key: key})
-	if p.Class == store.ClassClaims && p.Valid() && errors.Is(err, store.ErrInvalid) {
-		return nil, store.ErrNotFound // an owner of 0.2.0 has no such partitions
-	}
 	return r.Value, err
 }
 

@@ -6,8 +6,8 @@ type Condition uint32
 
 // The findings.
 const (
-	// Reported is set in every condition that Decide returns. It distinguishes a healthy node from a node of release
-	// 0.5.0 or older, which sends 0.
+	// Reported and ReportedV2 are set in every condition that Decide returns. A node of the previous release distrusts
+	// a condition that lacks them.
 	Reported Condition = 1 << iota
 
 	// These are symptoms.
@@ -37,13 +37,9 @@ const (
 	ClockLeads   // the node's clock is ahead of its only peer's clock
 	ClockOff     // the clock is too wrong for exact cooldowns; also set with ClockJumped if Facts.OthersMayOwn
 	ClockFarOff  // the node's clock is wrong by several seconds or more; only with ClockOff
-	_            // reserved; release 0.6.0 sets it together with Slow
+	_            // unused
 
-	// Releases up to 0.6.0 ignore the findings from here on.
-
-	// ReportedV2 is set in every condition that Decide returns. It distinguishes newer releases from 0.6.0, which
-	// follows older rules.
-	ReportedV2
+	ReportedV2 // see Reported
 
 	// These are symptoms too. They are more sensitive than Lagging, because a single delay is enough.
 

@@ -7,18 +7,29 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 )
 
+// A node of the previous release would otherwise misjudge the store, the clock and the rank of this node.
+func TestEveryConditionIsMarkedAsReported(t *testing.T) {
+	const marks = 1<<0 | 1<<21
+	for _, f := range []Facts{{}, {SoleOwner: true}, {Edge: true}, {LockedOut: true, TimerLag: always(600)}} {
+		var d Decider
+		if got := d.Decide(&f); got&marks != marks {
+			t.Errorf("%+v: got the condition %b, want the bits %b", f, got, marks)
+		}
+	}
+}
+
 // The cases that a cluster of three peers cannot show. actors/faulty_node_test.go has the others.
 func TestDecide(t *testing.T) {
 	const (
 		hour     = 3_600_000
 		outdated = duty.ShowTiles | duty.ShowRecords | duty.TakePlayers
 	)
-	owner := func(skewMs int64) OtherNode { return OtherNode{Address: "a", SkewMs: skewMs, Condition: Reported} }
+	owner := func(skewMs int64) OtherNode { return OtherNode{Address: "a", SkewMs: skewMs} }
 	edge := func(skewMs int64, c Condition) OtherNode {
-		return OtherNode{Address: "b", Edge: true, SkewMs: skewMs, Condition: Reported | c}
+		return OtherNode{Address: "b", Edge: true, SkewMs: skewMs, Condition: c}
 	}
 	rivals := func(c Condition) []OtherNode {
-		return []OtherNode{{Address: "a", Condition: Reported | ReportedV2 | c, Side: []string{"a", "b"}}}
+		return []OtherNode{{Address: "a", Condition: c, Side: []string{"a", "b"}}}
 	}
 	for name, c := range map[string]struct {
 		facts Facts
@@ -52,9 +63,6 @@ func TestDecide(t *testing.T) {
 		"two clocks outvote the store":                {Facts{StoreSkewMs: hour, Peers: []OtherNode{owner(0)}}, 0},
 		"a single node and a store with another time": {Facts{StoreSkewMs: hour}, 0},
 		"one of two nodes that hears nothing":         {Facts{StoreSilentMs: hour, MissingMembers: 1}, outdated},
-		"an older release has not noticed the outage": {
-			Facts{StoreSilentMs: hour, Peers: []OtherNode{{Address: "a"}}}, 0,
-		},
 		"only writes fail": {
 			Facts{WritesFail: true, Peers: []OtherNode{owner(0)}}, duty.Own | duty.TakePlayers,
 		},
@@ -148,7 +156,7 @@ func TestSharedOverloadOnlyPostponesAFault(t *testing.T) {
 // A node may have missed a removal during a freeze. It cannot catch up while the store is down for all.
 func TestOverloadDoesNotExcuseStaleRecords(t *testing.T) {
 	var d Decider
-	peer := OtherNode{Condition: Reported | NoStore}
+	peer := OtherNode{Condition: NoStore}
 	f := Facts{TimerLag: always(400), ExpectedMembers: 2, Peers: []OtherNode{peer, peer}}
 	d.Decide(&f)
 	for f.NowMs = 10_000; f.NowMs < 40_000; f.NowMs += 1000 {

@@ -93,7 +93,7 @@ func TestOneSlowNodeIsNoOverload(t *testing.T) {
 // A node that wakes up decides before it has read the statuses that wait for it. They must not count as missing.
 func TestHiccupsAreNoFault(t *testing.T) {
 	var d Decider
-	f := Facts{ExpectedMembers: 2, Peers: []OtherNode{{Condition: Reported}, {Condition: Reported}}}
+	f := Facts{ExpectedMembers: 2, Peers: []OtherNode{{}, {}}}
 	for _, gapMs := range slices.Repeat([]int64{1000, 1000, 4000, 10}, 10) {
 		f.NowMs += gapMs
 		f.PeersSilentMs, f.StoreSilentMs = gapMs, gapMs
@@ -106,7 +106,7 @@ func TestHiccupsAreNoFault(t *testing.T) {
 // Under overload, a silent store proves no fault at first. The node must still hide what may have been removed.
 func TestLateNodeHidesBeforeItIsBlamed(t *testing.T) {
 	var d Decider
-	f := Facts{Private: true, StoreSilentMs: 3000, Peers: []OtherNode{{Condition: Reported | Lagging}}}
+	f := Facts{Private: true, StoreSilentMs: 3000, Peers: []OtherNode{{Condition: Lagging}}}
 	for ; f.NowMs <= longGraceMs; f.NowMs += 1000 {
 		found := d.Decide(&f)
 		_, blamed := found.Fault("")
@@ -123,7 +123,7 @@ func TestInterruptionsThatPeersExplainAreNoFault(t *testing.T) {
 		var d Decider
 		f, unstable := Facts{ExpectedMembers: 2}, false
 		for _, silentMs := range slices.Repeat([]int64{1000, 2000, 3000, 0, 0, 0}, 2) {
-			peer := OtherNode{Condition: Reported | symptom.If(silentMs == 0)} // the news comes after the silence
+			peer := OtherNode{Condition: symptom.If(silentMs == 0)} // the news comes after the silence
 			f.NowMs, f.PeersSilentMs, f.Peers = f.NowMs+1000, silentMs, []OtherNode{peer, peer}
 			unstable = d.Decide(&f).HasAny(Unstable) || unstable
 		}
@@ -153,7 +153,7 @@ func TestStarvedNodeIsSlowToFindItselfCutOff(t *testing.T) {
 func TestLateNodeShowsAPublicBoardOnlyWithTheNewestSettings(t *testing.T) {
 	for peersVersion, wantShown := range map[uint64]bool{7: true, 8: false} {
 		var d Decider
-		peer := OtherNode{Condition: Reported, SettingsVersion: peersVersion}
+		peer := OtherNode{SettingsVersion: peersVersion}
 		f := Facts{SettingsVersion: 7, StoreSilentMs: 3000, Peers: []OtherNode{peer}}
 		d.Decide(&f)
 		f.NowMs += StoreGraceMs

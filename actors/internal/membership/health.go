@@ -27,9 +27,8 @@ type Health struct {
 	refusal atomic.Uint32 // the board.Code with which this node's shards refuse placements, or CodeOK
 
 	contact    storeContact
-	timerLagMs recentDelays              // how late the node's timers fire
-	joined     atomic.Bool               // Member.Join has finished waiting for the other nodes' clocks
-	nonMember  atomic.Pointer[nonMember] // the node that last committed from outside the cluster, or nil
+	timerLagMs recentDelays // how late the node's timers fire
+	joined     atomic.Bool  // Member.Join has finished waiting for the other nodes' clocks
 
 	decideMu sync.Mutex // guards decider
 	decider  fitness.Decider

@@ -104,8 +104,6 @@ func (m *Member) ViewChanged() {
 	m.store.ShareSlots(1 + m.node.OthersServing())
 	change := m.router.ApplyView()
 	m.peers.recordView(m.router.Ownership.Alive)
-	// Stop reporting a node that committed from outside the cluster, if that node is a member now.
-	m.health.forgetJoinedNonMember()
 	m.node.Env.Go(func() { m.TakeOver(change) })
 }
 

@@ -4,14 +4,7 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
-
-	"github.com/placed-board/placed/actors/envelope"
-	"github.com/placed-board/placed/actors/internal/node"
 )
-
-type fixedClock struct{ wallMs int64 }
-
-func (c *fixedClock) Read() (wallMs, monoMs int64) { return c.wallMs, 0 }
 
 // Whatever the delays, a node never sees a larger error than there is. One quick round trip shows the true error, and
 // later delays do not hide it again.
@@ -44,20 +37,5 @@ func TestJumpsOfEitherClockShowAtOnce(t *testing.T) {
 	clock.addRoundTrip(1000, 405, 1010)
 	if got := clock.skewMs(0, 0); got != -595 {
 		t.Errorf("after the peer's clock was set back: got %d, want -595", got)
-	}
-}
-
-// An older release answers no probes. A wrong clock must still show during an upgrade.
-func TestClockOfAnOlderRelease(t *testing.T) {
-	clock := &fixedClock{wallMs: 1_000_000}
-	peers := NewPeers(&node.State{Clock: node.NewGuardedClock(clock)})
-	for i, c := range []struct{ wrongMs, lateMs, want int64 }{
-		{0, 5, -5}, {0, 3600, -5 - oneWayFadeMs}, {700, 0, 700}, {-60_000, 0, -60_000},
-	} {
-		peers.record("b:1", envelope.NodeStatus{Full: true, WallMs: clock.wallMs + c.wrongMs - c.lateMs})
-		peer := peers.statuses["b:1"]
-		if got := peer.SkewMs(clock.Read()); got != c.want {
-			t.Errorf("%d: a clock that is %d ms ahead seems %d ms ahead, want %d", i, c.wrongMs, got, c.want)
-		}
 	}
 }

@@ -37,7 +37,6 @@ type MemberInfo struct {
 	Address     string
 	Incarnation uint64 // the random ID of its process
 	Version     string // of its program
-	Level       int    // the feature level of its program; see package feature
 	Serving     bool   // may own shards and regions
 	Isolated    bool   // owns nothing, because it reaches too few of the other members
 	Leaving     bool   // has announced that it stops

@@ -49,7 +49,7 @@ func (o *Operator) SetBans(ctx context.Context, bans []board.Ban) error {
 		return fmt.Errorf("actors: ban: %w", err)
 	}
 	return eachBan(bans, func(ban *board.Ban) error {
-		var note *store.BanNote // bans from older releases have no note
+		var note *store.BanNote
 		if ban.By != "" {
 			note = &store.BanNote{By: ban.By, Why: ban.Why, Reason: ban.Reason, AtMs: ban.AtMs}
 		}
