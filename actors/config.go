@@ -45,6 +45,7 @@ type Config struct {
 	Node             Node
 	Store            store.Store
 	Roster           store.Roster // the rows in which nodes describe themselves; nil if the store has no roster
+	Format           int          // the newest format of boards that this program knows, for the roster
 	Network          Network      // nil: no other nodes
 	Role             Role         // what this node may own in a cluster
 	Clock            Clock        // if nil, the machine's clock

@@ -93,6 +93,7 @@ func newSystem(
 		OtherKey:    config.OtherKey,
 		Store:       config.Store,
 		Roster:      config.Roster,
+		Format:      config.Format,
 		Network:     config.Network,
 		Env:         env,
 		Clock:       node.NewGuardedClock(config.Clock),

@@ -30,7 +30,7 @@ func connectedElsewhere(cfg *Config) func(context.Context, board.UserID) bool {
 			if members[i].Address == c.Address() {
 				return nil
 			}
-			// An error means that the node is down, or runs an older release. Its sessions then do not count.
+			// An error means that the node is down or starting. Its sessions then do not count.
 			reply, err := c.CallOnce(ctx, members[i].Address, callConnected, []byte(user))
 			if err == nil && string(reply) == "true" {
 				found.Store(true)

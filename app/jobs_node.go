@@ -87,7 +87,7 @@ func callJSON(ctx context.Context, c *cluster.Cluster, address, name string, req
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNoHandler):
-		return fmt.Errorf("%w: it is starting, or runs an older release", err)
+		return fmt.Errorf("%w: it is starting", err)
 	case err != nil:
 		return err
 	}

@@ -33,7 +33,7 @@ type warningsReport struct {
 	Warnings []string            `json:"warnings"`
 	Faults   []board.Fault       `json:"faults,omitempty"`
 	Backup   *board.BackupStatus `json:"backup,omitempty"`
-	Setup    *BackupSetup        `json:"backup_setup,omitempty"` // a jobs node of 0.5.0 or older drops it
+	Setup    *BackupSetup        `json:"backup_setup,omitempty"`
 }
 
 // BackupSetup says which backups a node on Cassandra is set up for, so that nodes notice if they disagree.
@@ -66,7 +66,7 @@ func (w *Warnings) Worker(
 	own func() []string, faults func() []board.Fault, backup func() *board.BackupStatus, setup func() *BackupSetup,
 ) worker.Worker {
 	return worker.Worker{Name: "shared-warnings", Every: shareWarningsEvery, Round: func(ctx context.Context) error {
-		// The jobs node may be down, or run an older release. The status reports both, and then has only this node's warnings.
+		// The jobs node may be down. The status reports that, and then has only this node's warnings.
 		all, _ := w.share(ctx, warningsReport{
 			Address: w.address, Warnings: own(), Faults: faults(), Backup: backup(), Setup: setup(),
 		})

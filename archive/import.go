@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/migrate"
 )
 
 // ImportConfig says what is imported and with which settings.
@@ -402,8 +403,11 @@ func (im *importer) begin(ctx context.Context, existing []board.SettingsRecord) 
 	return found, nil
 }
 
-// open commits the settings that open the board. This is the last commit of an import.
+// open stores the board's format, and commits the settings that open the board. This is the last commit of an import.
 func (im *importer) open(ctx context.Context, loading board.SettingsRecord) error {
+	if err := migrate.To(ctx, im.store, migrate.Newest()); err != nil {
+		return err
+	}
 	next := loading
 	next.Settings = im.settings(board.StateLoaded)
 	next.Version = loading.Version + 1

@@ -87,6 +87,8 @@ var (
 	ErrConflict = errors.New("settings have changed in the meantime: read them again")
 	// ErrRefused is wrapped by refusals: nothing has changed, and the rest of the message says why.
 	ErrRefused = errors.New("refused")
+	// ErrUpgrading is wrapped, with ErrRefused, by the refusal of a change that nodes of the previous release would misread.
+	ErrUpgrading = errors.New("waits until all nodes are upgraded")
 	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
 	ErrUnknown = errors.New("outcome unknown: check the status before you retry")
 )

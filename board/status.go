@@ -31,7 +31,7 @@ type Status struct {
 	Backup *BackupStatus `json:"backup,omitempty"` // nil for a board without a continuous backup
 
 	Upgrade UpgradeReport `json:"upgrade"`
-	Access  Access        `json:"access,omitzero"` // zero from a node of 0.6.0 or older
+	Access  Access        `json:"access,omitzero"`
 }
 
 // BackupStatus says what the continuous backup of a board has.
@@ -78,26 +78,18 @@ type ClusterReport struct {
 	Members []NodeReport  `json:"members"`
 	Upgrade UpgradeReport `json:"upgrade"`
 
-	// Nodes up to 0.5.0 leave the fields below empty.
-
 	JobsNode string   `json:"jobs_node,omitempty"` // address of the node that runs the jobs
 	Faults   []Fault  `json:"faults,omitempty"`    // of members, of other nodes and of Cassandra hosts
 	Stopped  []string `json:"stopped,omitempty"`   // addresses of the nodes that were stopped lately, and not replaced
 
-	// Overloaded lists what most nodes wait for. Nodes up to 0.6.0 leave it empty.
+	// Overloaded lists what most nodes wait for.
 	Overloaded []Resource `json:"overloaded,omitempty"`
 }
 
-// UpgradeReport says how far an upgrade has come.
+// UpgradeReport says which format the board has.
 type UpgradeReport struct {
-	Level   int      `json:"level"`             // the highest feature level that was used on the board. Older releases cannot open it
-	Waiting []string `json:"waiting,omitempty"` // the features that are refused because of older nodes or a hold
-	Reason  string   `json:"reason,omitempty"`  // what they wait for, and what to do
-
-	// OldestRelease is the oldest release that can open the board, such as 0.3.0. Nodes up to 0.4.0 leave it empty.
-	OldestRelease string `json:"oldest_release,omitempty"`
-	// HeldFor is the release at whose level the operator holds the board, or "".
-	HeldFor string `json:"held_for,omitempty"`
+	Level  int    `json:"level"`            // the board's format number. A release that does not know it cannot open the board
+	Reason string `json:"reason,omitempty"` // why a newer format still waits, and what to do
 }
 
 // NodeReport describes one node of the cluster.

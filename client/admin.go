@@ -94,13 +94,6 @@ func (a *Admin) DrainNode(ctx context.Context) error {
 	return a.json(ctx, http.MethodPost, "/admin/v1/cluster/drain", struct{}{}, &struct{}{})
 }
 
-// FinishUpgrade ends the hold of --hold-level. The earlier release can then no longer open the board.
-// Without a hold, it changes nothing.
-func (a *Admin) FinishUpgrade(ctx context.Context, why string) (board.UpgradeReport, error) {
-	body := map[string]any{"by": a.By, "why": why}
-	return adminCall[board.UpgradeReport](ctx, a, http.MethodPost, "/admin/v1/upgrade/finish", body)
-}
-
 // Regions returns every region of the board, row by row.
 func (a *Admin) Regions(ctx context.Context) ([]board.RegionReport, error) {
 	return adminCall[[]board.RegionReport](ctx, a, http.MethodGet, "/admin/v1/regions", nil)

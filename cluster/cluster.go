@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -86,7 +87,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 		return nil, err
 	}
 	err := c.joinMissing(ctx)
-	if c.soleOwner() != "" && (isIncompatible(err) || c.isLockedOut(err)) {
+	if errors.Is(err, ErrOlderRelease) || c.soleOwner() != "" && (isIncompatible(err) || c.isLockedOut(err)) {
 		c.close()
 		return nil, err
 	}
@@ -198,7 +199,7 @@ func (c *Cluster) updateView() {
 	c.viewMu.Lock()
 	defer c.viewMu.Unlock()
 	own := c.ownMeta()
-	members := []Member{{Address: c.address, Gossip: c.gossip, Incarnation: own.Incarnation, State: own.State, Version: own.Version, Level: own.Level}}
+	members := []Member{{Address: c.address, Gossip: c.gossip, Incarnation: own.Incarnation, State: own.State, Version: own.Version, Format: own.Format}}
 	c.mu.Lock()
 	c.removeDead()
 	for _, m := range c.others {
@@ -247,7 +248,7 @@ func (c *Cluster) reportView(old, v *View) {
 func (c *Cluster) ownMeta() meta {
 	return meta{
 		Board: c.config.Board, Protocol: c.config.Protocol, Incarnation: c.config.Incarnation, State: c.ownState(), SoleOwner: c.soleOwner(),
-		Version: c.config.Version[:min(len(c.config.Version), versionBytesMax)], Level: c.config.Level,
+		Version: c.config.Version[:min(len(c.config.Version), versionBytesMax)], Format: c.config.Format,
 	}
 }
 

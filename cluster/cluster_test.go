@@ -2,10 +2,12 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -370,4 +372,29 @@ func TestNobodyToJoin(t *testing.T) {
 	b := startWith(t, func(c *Config) { c.GossipListen = gossip })
 	awaitView(t, a, b)
 	eventually(t, "one unreachable address", func() bool { return a.metric(t, "placed_cluster_unreachable", "") == 1 })
+}
+
+// A node that started beside an older one would migrate the board, and so stop that node.
+func TestOlderReleasesAreRefused(t *testing.T) {
+	ofFormat := func(format, formatMin int, join ...string) func(*Config) {
+		return func(c *Config) {
+			c.Version, c.Format, c.FormatMin, c.Join = "v"+strconv.Itoa(format), format, formatMin, join
+		}
+	}
+	old := startWith(t, ofFormat(4, 0))
+	var err error
+	eventually(t, "an answer to the join", func() bool { // a join may time out instead
+		_, err = tryStart(t, ofFormat(6, 5, old.GossipAddress()))
+		return err != nil
+	})
+	if !errors.Is(err, ErrOlderRelease) || !strings.Contains(err.Error(), old.GossipAddress()) || !strings.Contains(err.Error(), "(v4)") {
+		t.Errorf("got %v, want a refusal that names the older node and its version", err)
+	}
+
+	previous := startWith(t, ofFormat(5, 0))
+	current := startWith(t, ofFormat(6, 5, previous.GossipAddress()))
+	awaitView(t, previous, current)
+	if got := current.View().Member(previous.Address()).Format; got != 5 || len(current.Refused()) > 0 {
+		t.Errorf("the previous release has the format %d, and the refusals are %v", got, current.Refused())
+	}
 }

@@ -30,7 +30,8 @@ type Config struct {
 	Protocol    uint16 // version of the payloads; members with another one are refused
 	Incarnation uint64 // a random ID of this process
 	Version     string // of the program; other nodes see it in their views
-	Level       int    // how much the program knows; unlike Protocol, it may differ between members
+	Format      int    // the newest format of boards that the program knows; unlike Protocol, it may differ between members
+	FormatMin   int    // nodes with a lower Format are refused, and Start fails if it meets one
 
 	// SoleOwner says that only this node can own keys. It accepts no members but its edges.
 	SoleOwner bool

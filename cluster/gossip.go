@@ -202,7 +202,7 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 func (c *Cluster) checkMember(n *memberlist.Node) error {
 	m, err := decodeMeta(n.Meta)
 	if err == nil {
-		err = m.checkCompatible(c.ownMeta())
+		err = m.checkCompatible(c.ownMeta(), c.config.FormatMin)
 	}
 	if err != nil {
 		err = fmt.Errorf("%s: %w", n.Address(), err)

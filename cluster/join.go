@@ -175,7 +175,7 @@ func (c *Cluster) addMember(n *memberlist.Node) {
 	delete(c.declaredDead, n.Name)
 	before := c.others[n.Name]
 	c.others[n.Name] = Member{
-		Address: n.Name, Gossip: address, Incarnation: m.Incarnation, State: m.State, Version: m.Version, Level: m.Level,
+		Address: n.Name, Gossip: address, Incarnation: m.Incarnation, State: m.State, Version: m.Version, Format: m.Format,
 		gone: before.gone && before.Incarnation == m.Incarnation,
 	}
 	if before.Gossip != address {
@@ -225,9 +225,9 @@ func (c *Cluster) removeDead() {
 	}
 }
 
-// isIncompatible reports whether a join failed because a node of another board, protocol or owner answered.
+// isIncompatible reports whether a join failed because an incompatible node answered.
 func isIncompatible(err error) bool {
-	return errors.Is(err, ErrOtherBoard) || errors.Is(err, ErrOtherProtocol) || errors.Is(err, ErrOtherOwner)
+	return slices.ContainsFunc(incompatibilities, func(reason error) bool { return errors.Is(err, reason) })
 }
 
 // isLockedOut reports whether this node has joined nobody, because those that answered are incompatible or have other keys.
@@ -241,7 +241,7 @@ func (c *Cluster) LockedOut() bool { return c.lockedOut.Load() }
 
 // joinError wraps an error from memberlist. memberlist flattens our errors to text, so this restores them for errors.Is.
 func joinError(address string, err error) error {
-	for _, reason := range []error{ErrOtherBoard, ErrOtherProtocol, ErrOtherOwner} {
+	for _, reason := range incompatibilities {
 		if strings.Contains(err.Error(), reason.Error()) {
 			return fmt.Errorf("cluster: join %s: %w (%w)", address, reason, err)
 		}

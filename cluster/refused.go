@@ -18,7 +18,7 @@ const (
 // Refusal describes a node that could not become a member.
 type Refusal struct {
 	Host  string
-	Err   error // wraps ErrOtherSecret, ErrOtherBoard, ErrOtherProtocol or ErrOtherOwner
+	Err   error // wraps ErrOtherSecret, ErrOtherBoard, ErrOtherProtocol, ErrOtherOwner or ErrOlderRelease
 	Nodes int   // the size of its own cluster; 0 if that is unknown
 
 	at time.Time

@@ -14,7 +14,7 @@ type Member struct {
 	Incarnation uint64
 	State       State
 	Version     string // of its program; "" if it announces none
-	Level       int    // see Config.Level; 0 if it announces none
+	Format      int    // see Config.Format
 
 	gone bool   // it refuses connections, and is left out of views
 	hash uint64 // of Address

@@ -1084,7 +1084,7 @@ paths:
       tags: [groups]
       operationId: putGroupListed
       summary: Put a group into the directory, or take it out (its founder)
-      description: A new group is not listed. The answer is 409 refused while a node of version 0.3.0 runs, or the board is held for that version.
+      description: A new group is not listed.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -2403,24 +2403,6 @@ paths:
           description: The drain has started.
           content:
             application/json: {schema: {type: object, required: [draining], additionalProperties: false, properties: {draining: {type: boolean}}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /admin/v1/upgrade/finish:
-    servers: [{url: "http://localhost:8081"}]
-    post:
-      tags: [operators]
-      operationId: adminFinishUpgrade
-      summary: End the hold of --hold-level
-      description: All features then work, and the earlier release can no longer open the board. Without a hold, nothing changes.
-      security: [{admin: []}]
-      requestBody:
-        required: true
-        content:
-          application/json: {schema: {$ref: "#/components/schemas/UpgradeFinish"}}
-      responses:
-        "200":
-          description: The state afterwards.
-          content:
-            application/json: {schema: {$ref: "#/components/schemas/UpgradeReport"}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/regions/map:
     servers: [{url: "http://localhost:8081"}]
@@ -4127,7 +4109,7 @@ components:
           type: string
           description: >-
             The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have
-            this ID, and send their version as `base`. Nodes of 0.6.0 and older leave it out.
+            this ID, and send their version as `base`.
         text: {type: string}
     PastedWords:
       type: object
@@ -4296,7 +4278,7 @@ components:
         placed: {$ref: "#/components/schemas/RankedPlacements"}
     RankedPlacements:
       type: integer
-      description: All placements in the list's period. Missing while a node of 0.5.0 or older counts the rankings.
+      description: All placements in the list's period.
     Rank: {type: integer, description: "One more than the number of those with more tiles, so equals share a rank. 0 without tiles."}
     Score:
       type: object
@@ -4356,7 +4338,7 @@ components:
       additionalProperties: false
       properties:
         user: {type: string, description: "Empty: not signed in, and the rest is missing or 0."}
-        identity: {type: string, description: "Opaque. It outlasts a rename, and differs between users. New after 0.6.0."}
+        identity: {type: string, description: "Opaque. It outlasts a rename, and differs between users."}
         display_name: {$ref: "#/components/schemas/DisplayName"}
         anonymous: {type: boolean}
         role: {type: string, enum: [moderator, host]}
@@ -4503,7 +4485,7 @@ components:
         painters: {type: integer, description: "People who painted, whatever their name or network."}
         examined: {type: integer, description: "People whose names and networks the node has read for q, network and groups. A very long list is examined only in part."}
         groups: {type: array, items: {$ref: "#/components/schemas/PainterGroup"}, description: "The largest groups, largest first. Only on the first page of a list without q, network and joining times."}
-        narrowed: {type: boolean, description: "The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them."}
+        narrowed: {type: boolean, description: "The node has applied colour, joined_since or joined_until."}
     Parties:
       type: object
       required: [parties, left_out]
@@ -4727,7 +4709,6 @@ components:
         unbans: {type: integer, description: Lifted or shortened bans that return.}
         reports: {type: integer, description: Closed reports that open again.}
         groups: {type: integer, description: Decisions about groups.}
-        groups_waiting: {type: integer, description: "Decisions about groups that stay, because their undo waits until an upgrade is finished."}
         tiles: {type: integer, description: "In a preview, the tiles that would change."}
         events: {type: array, items: {$ref: "#/components/schemas/EventEffect"}, description: "In a preview, the finished events that would change or are left out."}
         picture: {allOf: [{$ref: "#/components/schemas/Rect"}], description: The area that png shows.}
@@ -4749,7 +4730,7 @@ components:
         reporters:
           type: array
           maxItems: 30
-          description: The first players who reported it. Entries of the log from before 0.4.0 have none.
+          description: The first players who reported it. Entries in the log of an old board may have none.
           items: {type: string}
         later: {type: string, description: 'A line "reason: text" for each of the first 30 merged reports that said something new.'}
         at_ms: {type: integer, format: int64}
@@ -5014,22 +4995,13 @@ components:
             One of gone, unstable, slow, cut, store, clock, refused, balancer, disk and cassandra. Later releases may
             add some.
         detail: {type: string, description: Completes a sentence whose subject is the machine.}
-    UpgradeFinish:
-      type: object
-      additionalProperties: false
-      properties:
-        by: {type: string}
-        why: {$ref: "#/components/schemas/Why"}
     UpgradeReport:
       type: object
       required: [level]
       additionalProperties: false
       properties:
-        level: {type: integer, description: The highest feature level that was used on the board.}
-        oldest_release: {type: string, description: "The oldest release that can open the board, such as 0.3.0."}
-        held_for: {type: string, description: The release at whose level the operator holds the board. Absent without a hold.}
-        waiting: {type: array, items: {type: string}, description: The features that are refused because of older nodes or a hold. Absent if there are none.}
-        reason: {type: string, description: "What they wait for, and what to do."}
+        level: {type: integer, description: "The board's format number. A release that does not know it cannot open the board."}
+        reason: {type: string, description: "Why a newer format still waits, and what to do. Absent once the board has the newest format."}
     NodeReport:
       type: object
       required: [address, incarnation, serving, heard, ready, skew_ms, sessions, online, shards, regions, blocks, users, settings_version]
@@ -5037,7 +5009,7 @@ components:
       properties:
         address: {type: string, description: Where other nodes reach it.}
         incarnation: {type: string}
-        version: {type: string, description: 'The version of its program, or "v0.2.0 or older" if the node announces none.'}
+        version: {type: string, description: The version of its program.}
         serving: {type: boolean, description: It may own shards and regions.}
         edge: {type: boolean, description: "It only holds sessions, and never owns shards or regions. Absent if false."}
         heard: {type: boolean, description: The node has sent its status recently. Otherwise the fields that it reports are zero.}
@@ -5138,7 +5110,7 @@ components:
         access: {$ref: "#/components/schemas/Access"}
     Access:
       type: object
-      description: Who can see the board, and who can paint. Nodes of 0.6.0 and older do not send it.
+      description: Who can see the board, and who can paint.
       required: [private, players]
       additionalProperties: false
       properties:
@@ -5215,7 +5187,7 @@ components:
           $ref: "#/components/schemas/SettingsRecord"
           description: The newest settings after a conflict.
         closed_until_ms: {type: integer, format: int64, description: "With network: when newcomers may join from it again."}
-        upgrading: {type: boolean, description: "With refused: the request needs a feature that waits until an upgrade is finished."}
+        upgrading: {type: boolean, description: "With refused: the request needs a newer format of the board, which waits until all nodes are upgraded."}
         similar: {type: boolean, description: "With name_taken: the name only looks like somebody else's."}
         role: {type: string, enum: [host], description: "With invite_name: the link makes its first user the host."}
         faults: {type: array, description: One message for each invalid setting., items: {type: string}}

@@ -29,6 +29,7 @@ func carryEvents(ctx context.Context, source, target store.Store, unreadable fun
 	if err != nil {
 		return Carried{}, err
 	}
+	version := uint64(len(inTarget))
 	inSource, err := readEvents(ctx, source)
 	if errors.Is(err, store.ErrFormat) {
 		return Carried{}, err
@@ -36,12 +37,13 @@ func carryEvents(ctx context.Context, source, target store.Store, unreadable fun
 	if err != nil {
 		unreadable(err)
 	}
+	// Each board has its own format, which only a migration of that board may raise.
+	inTarget, inSource = slices.DeleteFunc(inTarget, isMigration), slices.DeleteFunc(inSource, isMigration)
 
 	onlyInTarget := withoutEvents(inTarget, inSource)
 	decidedMs := newestDecisions(onlyInTarget)
 	carried := Carried{SourceIsBehind: len(onlyInTarget) > 0}
 	removalIDs := map[string]bool{}
-	version := uint64(len(inTarget))
 	for _, e := range withoutEvents(inSource, inTarget) {
 		outdated := e.AtMs < decidedMs[subjectOf(e.Body)]
 		if outdated || finishesLostWork(e.Body, meta.CreatedAtMs) {
@@ -75,6 +77,11 @@ func readEvents(ctx context.Context, st store.Journals) ([]storedEvent, error) {
 		events = append(events, storedEvent{Event: e, value: string(stored.Value)})
 	}
 	return events, nil
+}
+
+func isMigration(e storedEvent) bool {
+	_, ok := e.Body.(event.Upgraded)
+	return ok
 }
 
 // withoutEvents returns the events that are not among the others.

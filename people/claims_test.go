@@ -17,7 +17,6 @@ import (
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/people/internal/gate"
-	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -102,7 +101,7 @@ func takeInSomeWay(ctx context.Context, s *Service, c board.Claim) (board.NameEn
 func TestClaimFailsAtEveryCommit(t *testing.T) {
 	c := visitor(1, "Ian") // two skeletons
 	c.Account = "discord:1"
-	const commits = 5 // the upgrade, both skeletons, the user, the account
+	const commits = 4 // both skeletons, the user, the account
 	for working := range int64(commits + 1) {
 		core := mem.NewData()
 		st := mem.NewShared(core)
@@ -180,17 +179,15 @@ func TestClaimsCostNothingAtStartup(t *testing.T) {
 		claim(t, s, visitor(i, board.UserID(fmt.Sprint("player ", i))), nil)
 	}
 	st := mem.NewShared(core)
-	var readHold atomic.Bool // the only row that it may read
 	st.SetScript(func(c mem.Call) mem.Outcome {
-		isHold := c.Op == mem.OpRow && c.Partition == level.HoldRow.Partition && readHold.CompareAndSwap(false, true)
-		if c.Partition.Class == store.ClassClaims && !isHold {
+		if c.Partition.Class == store.ClassClaims {
 			t.Errorf("a starting node reads %s", c.Partition)
 		}
 		return mem.Normal()
 	})
 	openWith(t, Config{Store: st})
-	if version := core.Head(store.People()).Version; version != 1 {
-		t.Errorf("the journal has %d events, want only the upgrade", version)
+	if version := core.Head(store.People()).Version; version != 0 {
+		t.Errorf("the journal has %d events, want none", version)
 	}
 }
 
@@ -293,19 +290,13 @@ func dumpRows(core *mem.Data) string {
 	return b.String()
 }
 
-// Nodes of 0.2.0 stop at the upgrade. So it must precede the first row, and a mere sign-in must not cause it.
-func TestUpgradeComesWithTheFirstNewName(t *testing.T) {
+// The oldest boards have claims in the journal.
+func TestClaimInTheJournalKeepsItsName(t *testing.T) {
 	st := storeWithEvent([]byte(`{"kind":"claimed","sign_in":"open","ids":["00000000000000aa"],"names":["bot"],"password":"hash","at_ms":1}`))
 	s := openWith(t, Config{Store: st, SignIn: "open"})
-	if entry := claim(t, s, board.Claim{Name: "bot", Password: "hash"}, nil); entry.ID != "00000000000000aa" || s.Level.HasRows() {
-		t.Errorf("got %+v; upgraded: %v", entry, s.Level.HasRows())
+	if entry := claim(t, s, board.Claim{Name: "bot", Password: "hash"}, nil); entry.ID != "00000000000000aa" {
+		t.Errorf("got %+v", entry)
 	}
-	st.SetScript(func(c mem.Call) mem.Outcome {
-		if c.Op == mem.OpCommit && c.Partition.Class == store.ClassClaims && !s.Level.HasRows() {
-			t.Error("a row comes before the upgrade")
-		}
-		return mem.Normal()
-	})
 	claim(t, s, visitor(1, "B0T"), board.ErrNameSimilar)
 	claim(t, s, visitor(1, "Ann"), nil)
 }

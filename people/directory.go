@@ -246,10 +246,3 @@ func (d *Directory) inJournal(user board.UserID) bool {
 	defer d.journal.RUnlock()
 	return d.registry.HasEntryOrErased(user)
 }
-
-// hasRows reports whether claims may be in rows. A board with an identity provider, for example, has none to read.
-func (d *Directory) hasRows() bool {
-	d.journal.RLock()
-	defer d.journal.RUnlock()
-	return d.registry.HasRows()
-}

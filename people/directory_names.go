@@ -57,7 +57,7 @@ func (d *Directory) nameInMemory(user board.UserID) (name board.Name, known bool
 	if name := d.registry.Names.Current(user); name != "" {
 		return name, true
 	}
-	mayBeInRow := d.registry.HasRows() && names.IsGenerated(user) // any other ID is the name itself
+	mayBeInRow := names.IsGenerated(user) // any other ID is the name itself
 	return board.Name(user), !mayBeInRow
 }
 
@@ -147,10 +147,6 @@ func (d *Directory) find(ctx context.Context, name board.Name) (registry.Person,
 		return d.getPerson(ctx, asID)
 	}
 	fallback := cmp.Or(userInJournal, asID)
-	if !d.hasRows() {
-		return registry.Person{User: fallback}, nil
-	}
-
 	held, err := rows.ReadChains(ctx, d.rows.GetHolder, rows.LookupChain(name))
 	if err != nil || len(held) == 0 { // without a holder, no row has this name
 		return registry.Person{User: fallback}, err

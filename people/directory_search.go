@@ -141,9 +141,6 @@ func (d *Directory) scan(ctx context.Context, at cursor, visit func(board.NameEn
 			return nil
 		}
 	}
-	if !d.hasRows() {
-		return nil
-	}
 	for ; at.partition <= math.MaxUint8; at.partition++ {
 		partition := store.Claims(uint8(at.partition))
 		afterKey := store.UserPrefix + string(at.after) // users' keys sort last, so only their rows follow

@@ -1,5 +1,5 @@
 // Package people records who has which name, link and role. Its Service also hands out the services of the packages
-// reports, bans, room, corrections and level, because all of them store their events in one journal.
+// reports, bans, room and corrections, because all of them store their events in one journal.
 //
 // The rest of a node knows a user only by a board.UserID, which never changes. This package adds these terms:
 //
@@ -11,13 +11,12 @@
 //   - A generated ID is a user ID that placed has made up, such as "anon-4fpc". Any other ID was the user's first name.
 //   - A proof lets a player claim their own name again: an account, a password or, for a bot, a network address.
 //   - The staff are the moderators, hosts and operators.
-//   - The board's level says which releases can read the board. A hold keeps it from rising (package level).
 //
 // Entries are stored in two places (ADR 0023):
 //
 //   - Rows hold what players claim (internal/rows). Nodes read them on demand, so their number has no limit.
 //     On Cassandra, each node knows which users may have a row (internal/named), and reads none for the others.
-//     A board whose level release 0.2.0 can read has no rows, and keeps claims in the journal.
+//     The oldest boards also have claims in the journal.
 //   - The journal holds everything else (internal/event). Every node applies its events to a registry in memory
 //     (internal/registry), and hears of new events within a second.
 //

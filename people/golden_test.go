@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/migrate"
 )
 
 func wantGolden(t *testing.T, path, got string) {
@@ -35,11 +36,11 @@ func wantGolden(t *testing.T, path, got string) {
 	}
 }
 
-// Older releases read these events, and a restore matches events by their bytes.
+// The previous release reads these events, and a restore matches events by their bytes.
 func TestEventsKeepTheirBytes(t *testing.T) {
 	var journals strings.Builder
 	for _, write := range []func(*testing.T, *mem.Data){
-		writeBesideOlderNode, writeNamesAndLinks, writeUnderProvider, writeModeration, writeRestore,
+		writeNamesAndLinks, writeUnderProvider, writeModeration, writeRestore,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			data := mem.NewData()
@@ -76,18 +77,6 @@ func succeeds(t *testing.T) func(any, error) {
 
 func inHours(n int) int64 { return time.Now().Add(time.Duration(n) * time.Hour).UnixMilli() }
 
-// writeBesideOlderNode writes the events that 0.2.0 can read.
-func writeBesideOlderNode(t *testing.T, data *mem.Data) {
-	ctx, ok := t.Context(), succeeds(t)
-	s := openBesideOlderNode(t, data)
-	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Ann", SinceMs: 5, WaitMs: 7}))
-	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Bot", Password: "hash"}))
-	ok(s.Names.Claim(ctx, board.Claim{Name: "Old Acc", Account: "oidc 1"}))
-	ok(s.Links.Use(ctx, makeInvites(t, s, board.InviteRequest{Count: 1})[0].ID, "anon-1", "Old Ida"))
-	ok(s.Roles.UseHostLink(ctx, "00000000000000bb", "Old Ann", "Old Ann"))
-	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "Old Ida", Role: board.RoleModerator, NewLink: true}))
-}
-
 func writeNamesAndLinks(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
 	s := openInMode(t, data, "open")
@@ -123,9 +112,7 @@ func writeNamesAndLinks(t *testing.T, data *mem.Data) {
 
 func writeUnderProvider(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
-	storeHold(t, data, "0.3.0")
 	s := openInMode(t, data, "jwt")
-	ok(s.Level.FinishUpgrade(ctx, "zoe", "it works"))
 	ok(s.Roles.Set(ctx, board.RoleRequest{Name: "joe", Role: board.RoleModerator}))
 	ok(s.Names.Rename(ctx, board.PersonChange{User: "joe", Name: "joseph", By: "zoe"}))
 	ok(s.Links.Revoke(ctx, nil, "zoe", "", "kay", "lee"))
@@ -167,7 +154,7 @@ func writeRestore(t *testing.T, backup *mem.Data) {
 	restoreOver(t, replaced, backup)
 }
 
-// The journals in testdata/released are those of the boards in system_test/testdata.
+// The journals in testdata/released are those of the boards in system_test/testdata, and one with all kinds of events.
 // A node that read one of their events differently would give people other names, roles or bans.
 func TestStoredEventsKeepTheirMeaning(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/released/*.jsonl")
@@ -191,8 +178,10 @@ func TestStoredEventsKeepTheirMeaning(t *testing.T) {
 
 // describeAll returns what a service says about its journal, one fact on a line.
 func describeAll(t *testing.T, s *Service) string {
+	format, err := migrate.Read(t.Context(), s.cfg.Store)
+	must(t, err)
 	var b strings.Builder
-	fmt.Fprintf(&b, "level %d, room %q, had a host: %t\n", s.Level.Report().Level, s.Room.Seed(), s.Roles.HadHost())
+	fmt.Fprintf(&b, "level %d, room %q, had a host: %t\n", format, s.Room.Seed(), s.Roles.HadHost())
 	for _, entry := range entries(t, s) {
 		fmt.Fprintf(&b, "entry %v, replaced: %t, locked out: %t\n", entry, s.Directory.LinkReplaced(entry.User), s.Directory.LockedOut(entry.User))
 	}

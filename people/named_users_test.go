@@ -11,10 +11,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people/internal/named"
 	"github.com/placed-board/placed/people/internal/rows"
-	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -23,20 +21,18 @@ import (
 type trackingNode struct {
 	*Service
 	t         *testing.T
-	gate      feature.Gate
-	olderNode atomic.Bool  // the result of Config.OlderNodeMayRun
-	rowReads  atomic.Int64 // of single rows, other than the hold
+	rowReads  atomic.Int64 // of single rows
 	setCalls  atomic.Int64 // scans, and calls about the journals of named users
 	fault     atomic.Pointer[mem.Script]
 	strangers int
 }
 
-// openTracking starts a node. It finds its gate and its faults as setUp has left them.
+// openTracking starts a node. It finds its faults as setUp has left them.
 func openTracking(t *testing.T, data *mem.Data, setUp ...func(*trackingNode)) *trackingNode {
 	n, st := &trackingNode{t: t}, mem.NewShared(data)
 	st.SetScript(func(c mem.Call) mem.Outcome {
 		switch {
-		case c.Op == mem.OpRow && c.Partition != level.HoldRow.Partition:
+		case c.Op == mem.OpRow:
 			n.rowReads.Add(1)
 		case c.Op == mem.OpRows || c.Partition.Class == store.ClassNamedUsers:
 			n.setCalls.Add(1)
@@ -49,9 +45,7 @@ func openTracking(t *testing.T, data *mem.Data, setUp ...func(*trackingNode)) *t
 	for _, f := range setUp {
 		f(n)
 	}
-	n.Service = openWith(t, Config{
-		Store: st, SignIn: "open", Gate: &n.gate, TrackNamedUsers: true, OlderNodeMayRun: n.olderNode.Load,
-	})
+	n.Service = openWith(t, Config{Store: st, SignIn: "open", TrackNamedUsers: true})
 	return n
 }
 
@@ -69,11 +63,8 @@ func (n *trackingNode) refuse(matches func(mem.Call) bool) {
 
 // readsForStranger looks up an anonymous player whom the node has never seen, and reports whether that took a read.
 func (n *trackingNode) readsForStranger() bool {
-	var user board.UserID
-	for user == "" || rows.UserKey(user).Partition == level.HoldRow.Partition {
-		n.strangers++
-		user = board.UserID(fmt.Sprint("anon-stranger", n.strangers))
-	}
+	n.strangers++
+	user := board.UserID(fmt.Sprint("anon-stranger", n.strangers))
 	before := n.rowReads.Load()
 	wantName(n.t, n.Service, user, board.Name(user))
 	if _, err := n.Directory.EntryOf(n.t.Context(), user, ""); !errors.Is(err, board.ErrEntryUnknown) {
@@ -96,17 +87,10 @@ func (n *trackingNode) serve(d time.Duration, wantReads bool) {
 // loadTime is long enough for a node to load the set of a small board.
 const loadTime = 8 * time.Second
 
-// boardOfOlderRelease returns a board on which an older release has stored the name Old of anon-0.
-func boardOfOlderRelease(t *testing.T) *mem.Data {
+// boardWithOldName returns a board on which anon-0 has the name Old, which no node has announced.
+func boardWithOldName(t *testing.T) *mem.Data {
 	data := mem.NewData()
 	claim(t, openInMode(t, data, "open"), visitor(0, "Old"), nil)
-	return data
-}
-
-// boardWithOldName is like boardOfOlderRelease, but the board's level has risen since.
-func boardWithOldName(t *testing.T) *mem.Data {
-	data := boardOfOlderRelease(t)
-	must(t, openInMode(t, data, "open").Level.UseFeature(t.Context(), feature.NamedUsers))
 	return data
 }
 
@@ -249,71 +233,6 @@ func TestEachNodeFindsAJournalOfItsOwn(t *testing.T) {
 					t.Fatalf("in round %d, an announcement takes %d calls", round, calls)
 				}
 			}
-		}
-	})
-}
-
-// An older release announces no names, and the new level would stop it.
-func TestNamedUsersWaitForOlderReleases(t *testing.T) {
-	obstacles := map[string]struct {
-		begin, end func(*trackingNode, *mem.Data)
-	}{
-		"a member": {
-			begin: func(n *trackingNode, _ *mem.Data) { n.gate.SetMembers([]feature.Node{{Address: "b:1", Level: 4}}) },
-			end:   func(n *trackingNode, _ *mem.Data) { n.gate.SetMembers([]feature.Node{{Address: "b:1", Level: 5}}) },
-		},
-		"a node outside the cluster": {
-			begin: func(n *trackingNode, _ *mem.Data) { n.olderNode.Store(true) },
-			end:   func(n *trackingNode, _ *mem.Data) { n.olderNode.Store(false) },
-		},
-		"a hold": {
-			begin: func(n *trackingNode, data *mem.Data) { storeHold(n.t, data, "0.6.0") },
-			end: func(n *trackingNode, _ *mem.Data) {
-				_, err := n.Level.FinishUpgrade(n.t.Context(), "zoe", "")
-				must(n.t, err)
-			},
-		},
-	}
-	for name, obstacle := range obstacles {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				data := boardOfOlderRelease(t)
-				n := openTracking(t, data, func(n *trackingNode) { obstacle.begin(n, data) })
-				claim(t, n.Service, visitor(2, "Bob"), nil)
-				n.serve(loadTime, true)
-				claim(t, openInMode(t, data, "open"), visitor(1, "Ann"), nil)
-				if got := n.Level.Current(); got != feature.NameRows.Level {
-					t.Errorf("the level has risen to %d", got)
-				}
-				obstacle.end(n, data)
-				claim(t, n.Service, visitor(3, "Cem"), nil)
-				n.serve(loadTime, false)
-				wantName(t, n.Service, "anon-1", "Ann")
-				if got := n.Level.Current(); got != feature.NamedUsers.Level {
-					t.Errorf("the level is %d, so older releases can come back", got)
-				}
-			})
-		})
-	}
-}
-
-// An operator who only tries the new release must be able to go back.
-func TestOpeningABoardKeepsItsLevel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := openTracking(t, boardOfOlderRelease(t))
-		n.serve(loadTime, true)
-		if got := n.Level.Current(); got != feature.NameRows.Level {
-			t.Errorf("the level has risen to %d", got)
-		}
-	})
-}
-
-func TestBoardWithoutNamesKeepsItsLevel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := openTracking(t, mem.NewData())
-		n.serve(loadTime, false)
-		if n.Level.Current() != 0 || n.setCalls.Load() != 0 {
-			t.Errorf("level %d after %d calls", n.Level.Current(), n.setCalls.Load())
 		}
 	})
 }

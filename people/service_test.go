@@ -104,8 +104,8 @@ func TestUnknownOutcomes(t *testing.T) {
 		if list := entries(t, s); len(list) != 1 || list[0].Name != "ann" {
 			t.Errorf("%s: got %+v, want only ann's invite", name, list)
 		}
-		if n := len(st.Data().Journal(store.People(), 1)); n != 3 {
-			t.Errorf("%s: got %d events, want the invite, the upgrade and the use", name, n)
+		if n := len(st.Data().Journal(store.People(), 1)); n != 2 {
+			t.Errorf("%s: got %d events, want the invite and the use", name, n)
 		}
 	}
 }
@@ -163,8 +163,9 @@ func TestOutagesShowInTheStatusUntilClose(t *testing.T) {
 func TestPanicInApplyEndsTheProcess(t *testing.T) {
 	if os.Getenv("PLACED_TEST_PANIC") != "" {
 		data := mem.NewData()
-		openWith(t, Config{Store: mem.NewShared(data), ExcludeOldReleases: func(context.Context) error { panic("in apply") }})
-		claim(t, openInMode(t, data, "open"), visitor(1, "ann"), nil)
+		open(t, mem.NewShared(data)).WatchRevoked(func([]board.UserID) { panic("in apply") })
+		_, err := openInMode(t, data, "open").Links.Revoke(t.Context(), nil, "zoe", "", "anon-1")
+		must(t, err)
 		eventually(t, "a poll to end the process", func() bool { return false })
 	}
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/people/internal/rows"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -84,20 +83,4 @@ func TestRowWithoutTraitsKeepsBothNames(t *testing.T) {
 	must(t, err)
 	claim(t, s, visitor(2, "Lan"), board.ErrNameTaken)
 	claim(t, s, visitor(3, "Ian"), board.ErrNameTaken)
-}
-
-func TestTwinNamesWaitForOlderNodes(t *testing.T) {
-	gate := &feature.Gate{}
-	gate.SetMembers([]feature.Node{{Address: "other", Level: feature.SimilarNames.Level - 1}})
-	s := openWith(t, Config{Store: mem.New(), SignIn: "open", Gate: gate})
-	claim(t, s, visitor(1, "Ian"), nil)
-	claim(t, s, visitor(2, "Lan"), board.ErrNameSimilar)
-
-	gate.SetMembers([]feature.Node{{Address: "other", Level: feature.Level()}})
-	claim(t, s, visitor(3, "Lisa"), nil)
-	before := s.Level.Current()
-	claim(t, s, visitor(2, "Lan"), nil)
-	if before != feature.NameRows.Level || s.Level.Current() != feature.SimilarNames.Level {
-		t.Errorf("the level rose from %d to %d", before, s.Level.Current())
-	}
 }

@@ -5,7 +5,6 @@ import (
 	"github.com/placed-board/placed/people/corrections"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
-	"github.com/placed-board/placed/people/level"
 	"github.com/placed-board/placed/people/reports"
 	"github.com/placed-board/placed/people/room"
 )
@@ -15,7 +14,6 @@ type state struct {
 	registry    *registry.Registry
 	bans        *bans.State
 	reports     *reports.State
-	level       level.State
 	room        room.State
 	corrections corrections.State
 	actions     actionLog
@@ -37,7 +35,6 @@ func (st *state) apply(e *event.Event) registry.Effects {
 	effects := st.registry.Apply(e)
 	st.bans.Apply(e)
 	st.reports.Apply(e)
-	st.level.Apply(e)
 	st.room.Apply(e)
 	st.corrections.Apply(e)
 	st.actions.apply(e, st.registry) // after the registry, because it looks up the event's entries there

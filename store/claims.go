@@ -20,7 +20,6 @@ const (
 	EventPrefix   = "event/"   // the record of a finished event
 	HookPrefix    = "hook/"    // which node sends a webhook's message
 	KeyPrefix     = "key/"     // a hash of the session key
-	LevelPrefix   = "level/"   // the operator's hold on the board's level
 	LinkPrefix    = "link/"    // whose personal link this is
 	NamePrefix    = "name/"    // who has reserved a name
 	NetworkPrefix = "network/" // the closed networks, and the network of each player

@@ -99,8 +99,7 @@ func (r *OutboxRecord) UserRow() UserRow {
 	}
 }
 
-// savedTurnsVersion is the record version of rows and outboxes with SavedMs. Those in which it is 0 leave it out, so that older releases
-// can read a board that has never saved turns.
+// savedTurnsVersion is the record version of rows and outboxes with SavedMs. Most have none, and are shorter without it.
 const savedTurnsVersion = 3
 
 // versionFor returns the record version of a row or an outbox.

@@ -93,7 +93,7 @@ func (p Partition) String() string {
 	case ClassSettings:
 		return "settings"
 	case ClassPeople:
-		return "invites" // the name in logs since 0.1.0
+		return "invites"
 	case ClassCheckpoints:
 		return "checkpoints/" + Block(board.BlockID(p.Index)).String()
 	case ClassBanIndex:

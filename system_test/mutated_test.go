@@ -21,11 +21,13 @@ var mutantPatches = []struct{ file, old, new string }{
 	{"store/cassandra/host_policy.go", "if !a.comesLast(", `if mutant == "no-avoiding" || !a.comesLast(`},
 	{"actors/internal/fitness/sides.go", "If(lostTie)", `If(lostTie || mutant == "all-leave" && len(f.Outsiders) > 0)`},
 	{"actors/settings_actor.go", "a.health.MayPlan()", `(a.health.MayPlan() || mutant == "early-plans")`},
+	{"store/pebble/config.go", "FS: vfs.Default", "FS: mutantDisk()"},
 	{"transport/duties.go", "if needed == 0", `if mutant == "stale-readers" || needed == 0`},
 }
 
 // faultyBinary builds placed with faults, once for all tests. Environment variables turn them on: PLACED_CRASH_AT names
-// a crash point, PLACED_CLOCK_FILE shifts the clock, and PLACED_MUTANT names a rule to break.
+// a crash point, PLACED_CLOCK_FILE shifts the clock, PLACED_KILL_AT_WRITE counts the writes until a kill,
+// and PLACED_MUTANT names a rule to break.
 // The product's code has no hooks for mutants: the patched files exist only for this build.
 var faultyBinary = sync.OnceValues(func() (string, error) {
 	overlay, err := writeOverlay(filepath.Join(binaries, "overlay"))
@@ -44,9 +46,11 @@ func writeOverlay(dir string) (string, error) {
 	}
 	mutants := filepath.Join(root, "system_test", "testdata", "mutants")
 	replace := map[string]string{
-		filepath.Join(root, "cmd", "placed", "mutant.go"):  filepath.Join(mutants, "store.go"),
-		filepath.Join(root, "actors", "user", "mutant.go"): filepath.Join(mutants, "user.go"),
-		filepath.Join(root, "actors", "feed", "mutant.go"): filepath.Join(mutants, "feed.go"),
+		filepath.Join(root, "cmd", "placed", "mutant.go"):    filepath.Join(mutants, "store.go"),
+		filepath.Join(root, "actors", "user", "mutant.go"):   filepath.Join(mutants, "user.go"),
+		filepath.Join(root, "actors", "feed", "mutant.go"):   filepath.Join(mutants, "feed.go"),
+		filepath.Join(root, "store", "migrate", "mutant.go"): filepath.Join(mutants, "migrate.go"),
+		filepath.Join(root, "store", "pebble", "mutant.go"):  filepath.Join(mutants, "disk.go"),
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err

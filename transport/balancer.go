@@ -24,7 +24,6 @@ const (
 )
 
 // answerBalancer answers GET /readyz?for=balancer. It fails only if another node would serve the players better.
-// Nodes up to 0.5.0 ignore the query, so the same check works during an upgrade.
 func (h *health) answerBalancer(w http.ResponseWriter, r *http.Request, readiness board.Readiness) error {
 	if h.isFromProxy(r) { // a visitor must not be able to raise an alarm
 		h.balancer.recordCheck(time.Now())

@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/placed-board/placed/app"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/transport/admin/roster"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -113,20 +110,4 @@ func TestBlockedWordsAreNotPublic(t *testing.T) {
 	if config := string(h.do("GET", "/api/v1/config", "").body); strings.Contains(config, id) {
 		t.Errorf("the config names the list: %s", config)
 	}
-}
-
-// A node of 0.5.0 would ignore both settings.
-func TestGuestListsAndBlockedWordsWaitForOlderNodes(t *testing.T) {
-	gate := &feature.Gate{}
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 3}})
-	h := startReal(t, nil, func(c *app.Config) { c.Gate = gate })
-	for _, field := range []string{`"invites_only":true`, h.storeWords("rat")} {
-		now := fmt.Sprintf(`"patch":{%s}`, field)
-		later := fmt.Sprintf(`"plan_add":[{"at_ms":%d,%s}]`, time.Now().Add(time.Hour).UnixMilli(), now)
-		for _, change := range []string{now, later} {
-			res := h.admin("PUT", "/admin/v1/settings", fmt.Sprintf(`{"base":%d,%s}`, h.settings().Version, change))
-			wantContain(t, wantProblem(t, change, res, 409, problem.Refused).Detail, "must wait")
-		}
-	}
-	h.patchSettings(`"invites_only":false,"blocked_words_id":""`)
 }

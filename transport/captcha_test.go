@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/placed-board/placed/app"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
 	"github.com/placed-board/placed/people/captchas"
@@ -131,14 +129,6 @@ func TestNewAccountSolvesOneCaptcha(t *testing.T) {
 	wantProblem(t, "another account in the same browser", eve.choose("Mal"), 403, problem.Captcha)
 	phone := ann.another()
 	phone.follow(phone.agree("oidc", "1"), "/#sign-in=done", "Ann")
-}
-
-func TestCaptchaWaitsForOlderNodes(t *testing.T) {
-	gate := &feature.Gate{}
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 1}})
-	h := startReal(t, captchaKeys(testcaptcha.Start(t), testcaptcha.Secret), func(c *app.Config) { c.Gate = gate })
-	res := h.admin("PUT", "/admin/v1/settings", `{"base":1,"patch":{"captcha":true}}`)
-	wantContain(t, wantProblem(t, "the captcha", res, 409, problem.Refused).Detail, "Upgrade or stop "+olderAddress)
 }
 
 // A private board checks a stranger again before it says that a name is taken. That must not use their token twice.

@@ -112,6 +112,8 @@ type Deps struct {
 	Drain func()
 	// DrainMember asks any member of the cluster to drain and exit. Without it, the operators' page cannot drain.
 	DrainMember func(ctx context.Context, address string) error
+	// Upgrade returns the board's format, and why it is not the newest.
+	Upgrade func() board.UpgradeReport
 	// Traffic returns the last minutes of all nodes' answers to placements, oldest first.
 	Traffic func() []traffic.Sample
 	// ConnectedElsewhere reports whether a user has a session on another node.
@@ -140,5 +142,5 @@ func (d *Deps) complete() bool {
 		d.History != nil && d.Past != nil && d.Archive != nil && d.Events != nil &&
 		d.ClusterInfo != nil && d.Names != nil && d.Networks != nil && d.Groups != nil &&
 		d.Maintenance != nil && d.Moderation != nil && d.Workers != nil && d.Log != nil &&
-		d.Metrics != nil && d.Captchas != nil
+		d.Metrics != nil && d.Captchas != nil && d.Upgrade != nil
 }

@@ -8,10 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/moderation"
 	"github.com/placed-board/placed/transport/problem"
@@ -289,9 +287,6 @@ func TestUndoingAModeratorReversesTheirDecisionsAboutGroups(t *testing.T) {
 	wantStatus(t, "a rename", h.do("PUT", desk+"/name", `{"name":"Plain"}`, mo, contentJSON), 204)
 	wantStatus(t, "a deletion", h.do("DELETE", desk+"/templates/dot", "", mo), 204)
 	wantStatus(t, "a removal", h.do("DELETE", desk, "", mo), 204)
-	if level := h.upgradeReport().Level; level != 1 {
-		t.Errorf("the board has level %d, although 0.3.0 can read it", level)
-	}
 	log := h.searchLog(mo, "Plain")
 	if len(log) != 3 || !log[0].InForce || log[0].Group != g.ID || log[1].TemplateTitle != "Dot" || log[2].What != "rename_group" {
 		t.Fatalf("the log has %+v", log)
@@ -302,25 +297,4 @@ func TestUndoingAModeratorReversesTheirDecisionsAboutGroups(t *testing.T) {
 	if decodeOK(t, h.do("GET", path, ""), &g); g.Name != "Owls" || len(g.Templates) != 1 || h.searchLog(mo, "Plain")[0].InForce {
 		t.Errorf("after the undo, the group is %+v, or the log offers to restore it", g)
 	}
-	if level := h.upgradeReport().Level; level != 2 {
-		t.Errorf("the board has level %d, although 0.3.0 would take the group for removed", level)
-	}
-}
-
-// Version 0.3.0 stops reading the journal at any event of a group that was removed, and at a listing.
-func TestRestoringAndListingAGroupWaitForOlderNodes(t *testing.T) {
-	t.Parallel()
-	gate := &feature.Gate{}
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 1}})
-	h := startReal(t, nil, func(c *app.Config) { c.Gate = gate })
-	mo := bearerHeader(h.withRole("Mo", board.RoleModerator))
-	g, path := h.foundWithDot(mo, "Owls")
-	wantProblem(t, "a listing", h.list(mo, path, true), 409, problem.Refused)
-	admin := "/admin/v1/groups/" + string(g.ID)
-	wantStatus(t, "a removal", h.admin("DELETE", admin, ""), 204)
-	wantContain(t, wantProblem(t, "a restore", h.admin("POST", admin+"/restore", "{}"), 409, problem.Refused).Detail, olderAddress)
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: feature.Level()}})
-	wantStatus(t, "a restore after the upgrade", h.admin("POST", admin+"/restore", "{}"), 204)
-	wantStatus(t, "the group", h.do("GET", path, ""), 200)
-	wantStatus(t, "a listing after the upgrade", h.list(mo, path, true), 200)
 }

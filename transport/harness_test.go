@@ -100,6 +100,7 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 			Dir: t.TempDir(), Epoch: testEpoch, Store: mem.New(), Corrections: registry.Corrections, Settings: fake.Settings,
 		}),
 		Sessions: fake, Placer: fake, Board: fake, Admin: fake, ClusterInfo: fake, Drain: func() {},
+		Upgrade: func() board.UpgradeReport { return board.UpgradeReport{Level: 5} },
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
 		Workers: worker.NewGroup(logs.Logger(), reg), Log: logs.Logger(),
 	}

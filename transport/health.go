@@ -59,7 +59,7 @@ func (s *Server) status(ctx context.Context) board.Status {
 	status.Watchers = s.live.Watchers()
 	status.Readiness = s.health.withDraining(status.Readiness)
 	status.Access = s.auth.Identifier.Access()
-	status.Upgrade = s.deps.Names.Level.Report()
+	status.Upgrade = s.deps.Upgrade()
 	status.Warnings = append([]string{}, s.Warnings()...) // clients expect a list, never null
 	if s.deps.OtherWarnings != nil {
 		status.Warnings = append(status.Warnings, s.deps.OtherWarnings(status.Warnings)...)

@@ -9,11 +9,6 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// A node of 0.3.0 would accept placements outside the area.
-func TestOpenAreasWaitForOlderNodes(t *testing.T) {
-	wantSettingToWait(t, `{"open_area":{"x":1,"y":2,"width":3,"height":4}}`, "open areas must wait")
-}
-
 // A link must not give away what the host has prepared outside the open area.
 func TestPreviewsStayInTheOpenArea(t *testing.T) {
 	h := startWith(t, withHead, func(deps *Deps) { deps.Board = oneTile{deps.Board, board.Point{X: 40, Y: 30}} })

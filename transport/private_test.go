@@ -189,27 +189,6 @@ func TestPrivateBoardWithOpenSignIn(t *testing.T) {
 	wantStatus(t, "a member", h.login("Ann", ann), 200)
 }
 
-// A node of 0.3.0 would show the board to everybody.
-func TestPrivateBoardsWaitForOlderNodes(t *testing.T) {
-	wantSettingToWait(t, `{"private":true}`, "private boards must wait")
-}
-
-// wantSettingToWait checks that a patch can be neither applied nor planned until an upgrade is over, and then raises the level.
-func wantSettingToWait(t *testing.T, patch, refusal string) {
-	t.Helper()
-	planned := fmt.Sprintf(`"plan_add":[{"at_ms":%d,"patch":%s}]`, time.Now().Add(time.Hour).UnixMilli(), patch)
-	for _, change := range []string{`"patch":` + patch, planned} {
-		h, finish := startUpgrading(t)
-		body := fmt.Sprintf(`{"base":%d,%s}`, h.settings().Version, change)
-		wantContain(t, wantProblem(t, change, h.admin("PUT", "/admin/v1/settings", body), 409, problem.Refused).Detail, refusal)
-		finish()
-		wantStatus(t, change, h.admin("PUT", "/admin/v1/settings", body), 200)
-		if level := h.upgradeReport().Level; level != 2 {
-			t.Errorf("%s: the board has level %d, want 2", change, level)
-		}
-	}
-}
-
 // In every sign-in mode, members can read a private board, and nobody else can. A ban stops only what a member does.
 func TestPrivateBoardInEverySignInMode(t *testing.T) {
 	for _, name := range []string{"jwt", "a proxy", "an account"} {

@@ -9,10 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
-	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -214,19 +211,5 @@ func TestTheStaffSignsOutExternalUsers(t *testing.T) {
 			}
 			wantStatus(t, "another member", h.do("GET", boardPath, "", bob), 200)
 		})
-	}
-}
-
-// A node of 0.4.0 would still let the user in.
-func TestSignOutsWaitForOlderNodes(t *testing.T) {
-	gate := &feature.Gate{}
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: 2}})
-	h := startReal(t, useJWT, func(c *app.Config) { c.SignIn, c.Gate = string(auth.JWT), gate })
-	h.paint("Troll", 1, 2)
-	wantContain(t, wantProblem(t, "a sign-out", h.signOut("Troll"), 409, problem.Refused).Detail, "must wait")
-	gate.SetMembers([]feature.Node{{Address: olderAddress, Level: feature.Level()}})
-	wantStatus(t, "a sign-out", h.signOut("Troll"), 200)
-	if level := h.upgradeReport().Level; level != 3 {
-		t.Errorf("the board has level %d, want 3", level)
 	}
 }

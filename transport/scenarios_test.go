@@ -172,7 +172,6 @@ var scenarios = []scenario{
 	{operator, "POST /clear", `{"rect":{"x":0,"y":0,"width":2,"height":2}}`, 202},
 	{operator, "GET /status", "", 200},
 	{operator, "GET /cluster", "", 200},
-	{operator, "POST /upgrade/finish", "{}", 200},
 	{operator, "GET /regions", "", 200},
 	{operator, "GET /regions/map", "", 200},
 	{operator, "GET /regions/map/state", "", 200},

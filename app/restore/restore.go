@@ -50,6 +50,7 @@ import (
 	"github.com/placed-board/placed/internal/upkeep"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/store/migrate"
 	"github.com/placed-board/placed/store/pebble"
 )
 
@@ -194,6 +195,9 @@ func (req *Request) unpackAndRecord(ctx context.Context, dir string, r *Result) 
 		return err
 	}
 	return backup.WithBoard(dir, req.Log, func(st *pebble.Store) error {
+		if _, err := migrate.Read(ctx, st); errors.Is(err, store.ErrFormat) {
+			return err // this release could not serve the result. Damage is no reason to stop here
+		}
 		r.setAccessOfBackup(ctx, st)
 		return req.recordRestore(ctx, st)
 	})

@@ -97,7 +97,7 @@ func TestRehearsalWithFlagsThatAreStored(t *testing.T) {
 	live.stop()
 	mustRun(t, "restore", folder, "--data-dir", dir)
 	t.Setenv("PLACED_DATA_DIR", dir)
-	spare := serve(t, append(backedUpFlags(folder), "--private", "--auth=invite", "--hold-level=0.5.0")...)
+	spare := serve(t, append(backedUpFlags(folder), "--private", "--auth=invite")...)
 	if !spare.awaitGreenBackup().Waiting || !spare.settings("get").Private {
 		t.Error("want a private board that sends nothing")
 	}

@@ -18,7 +18,7 @@ func TestCaptchaOnEdges(t *testing.T) {
 	t.Setenv("PLACED_CAPTCHA_ORIGIN", provider.URL)
 	keys := []string{"--captcha-site-key", testcaptcha.SiteKey, "--captcha-secret-file", tempFile(t, "secret", testcaptcha.Secret+"\r\n")}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	alone := serve(t, keys...) // an owner would first wait for older nodes
+	alone := serve(t, keys...)
 	alone.mustCtl("settings", "set", "--captcha")
 	alone.stop()
 	owner := serve(t, slices.Concat(keys, []string{"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote})...)

@@ -28,9 +28,6 @@ func TestClassRulesHoldOnAnEdge(t *testing.T) {
 			eventually(t, text, func() bool { return strings.Contains(post(s, path), text) })
 		}
 	}
-	eventually(t, "the nodes to expect no older ones", func() bool {
-		return len(owner.upgradeReport().Waiting)+len(edge.upgradeReport().Waiting) == 0
-	})
 
 	wantContains(t, post(owner, "/api/login/Kevin"), `"token"`)
 	owner.mustCtl("ban", "add", "Kevin")

@@ -102,7 +102,6 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("room show")
 	r.run("room off", "--why", "a test")
 
-	r.runHeldBoard()
 	r.runContinuousBackup()
 	contract.Check(t, contractDir+"json.txt", r.lines)
 	r.checkEveryCommandRan()
@@ -118,20 +117,6 @@ func (r *recorder) runReports(reporter visitor) {
 		return len(open) > 0
 	})
 	r.run("reports --settle", open[0].(map[string]any)["id"].(string))
-}
-
-// runHeldBoard runs the commands that say what waits for a hold, and then ends the hold.
-func (r *recorder) runHeldBoard() {
-	t := r.s.t
-	t.Helper()
-	r.s = serve(t, "--store", "mem", "--cooldown", "0s", "--hold-level", "0.3.0")
-	r.run("status")
-	r.run("cluster status")
-	_, group := r.s.foundGroupAs("Ann")
-	r.s.mustCtl("moderator", "add", "Mal")
-	r.s.mustCtl("--by=Mal", "groups", "remove", string(group), "--yes")
-	r.run("moderator undo", "Mal", "--since", "1h")
-	r.run("upgrade finish", "--yes")
 }
 
 // runContinuousBackup reads the status of a node with a continuous backup, and tests that backup.

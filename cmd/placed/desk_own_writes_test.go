@@ -47,8 +47,7 @@ var routesWithoutChange = map[string]bool{
 	"POST /backup": true, "POST /verify": true, "POST /palette/parse": true, "POST /invites/parse": true,
 	"POST /invites/preview": true, "POST /blocked-words/preview": true, "POST /pictures": true,
 	"POST /cluster/drain": true, "POST /refresh": true, // both concern one node
-	"POST /reset":          true, // the node restarts
-	"POST /upgrade/finish": true, // only the status shows it, which describes one node
+	"POST /reset": true, // the node restarts
 }
 
 // startOwnerWithEdges starts three nodes, of which one has the store. Only their URLs and operators are set.
@@ -58,7 +57,6 @@ func startOwnerWithEdges(t *testing.T) (nodes []*deskNode) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	owner := serve(t, "--store=mem", "--cooldown=0", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
 	for _, n := range []*testNode{owner, serve(t, "--edge-of", remote), serve(t, "--edge-of", remote)} {
-		eventually(t, "the node to expect no older ones", func() bool { return len(n.upgradeReport().Waiting) == 0 })
 		nodes = append(nodes, &deskNode{t: t, url: n.board, operator: visitor{t: t, url: n.admin, token: token}})
 	}
 	return nodes

@@ -79,7 +79,6 @@ type modelNode struct {
 	storeFlags []string
 	backupTo   string // the folder of the continuous backup; empty for none
 	captcha    modelCaptcha
-	holdLevel  string // the flag for the next start; empty for none
 
 	node      *node.Node   // nil while it is stopped
 	drain     func() error // stops the node as a signal does, and waits until it no longer serves
@@ -105,10 +104,6 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	args = append(args, "--listen", modelListen, "--admin-listen", modelAdminListen)
 	args = append(args, "--width", strconv.Itoa(model.FirstSize.Width), "--height", strconv.Itoa(model.FirstSize.Height))
 	args = slices.Concat(args, m.captcha.flags, []string{"--backup-to-every", "1h"})
-	if m.holdLevel != "" {
-		args = append(args, "--hold-level", m.holdLevel)
-		m.holdLevel = ""
-	}
 	if m.withEdge {
 		args = append(args, "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
 	}
@@ -128,10 +123,6 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	}
 	edgeFlags := []string{"--edge-of", n.Member().Cluster.Address(), "--data-dir", m.edgeDir}
 	m.edge = serve(m.t, append(edgeFlags, m.captcha.flags...)...)
-	eventually(m.t, "the end of the wait for older nodes", func() bool { // until then, the node refuses a board's first use of newer features
-		waiting, _ := n.Member().Gate().Waiting(0)
-		return len(waiting) == 0
-	})
 	return m.edge.board, admin, nil
 }
 
@@ -207,8 +198,6 @@ func (m *modelNode) stop() error {
 	err := m.drain()
 	return errors.Join(err, n.Close())
 }
-
-func (m *modelNode) HoldLevel(release string) { m.holdLevel = release }
 
 // lastAnswers is how long a crashed node can still answer the requests whose writes were stored. Then it drops its connections.
 const lastAnswers = 2 * time.Second

@@ -36,10 +36,9 @@ func newUsedBoard(t *testing.T) *usedBoard {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	t.Setenv("PLACED_WEBHOOKS", b.hooks.list("gone"))
 	b.captcha = testcaptcha.Start(t)
-	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir(), "--hold-level=0.3.0",
+	b.start("--width=50", "--height=50", "--cooldown=0s", "--backup-to", t.TempDir(),
 		"--captcha-origin", b.captcha.URL, "--captcha-site-key", testcaptcha.SiteKey,
 		"--captcha-secret-file", tempFile(t, "captcha-secret", testcaptcha.Secret))
-	b.do("upgrade finish --yes")
 	return b
 }
 

@@ -287,21 +287,9 @@ var storedStates = []storedState{
 		exists: (*usedBoard).pauseWasSentOnce,
 	},
 	{
-		row: "the board's level", stores: "people:upgraded", once: true,
+		row: "the board's format", stores: "people:upgraded", once: true,
 		exists: func(b *usedBoard, a age) bool {
 			return decodeOutput[board.ClusterReport](b, b.get("/cluster")).Upgrade.Level > 0
-		},
-	},
-	{
-		row: "a hold on the level", stores: "LevelPrefix", once: true, stopped: true,
-		exists: func(b *usedBoard, _ age) bool { // this board has outgrown its hold, so only the row shows it
-			st, err := datadir.OpenQuietly(b.dir, b.t.Output())
-			if err != nil {
-				b.t.Fatal(err)
-			}
-			defer st.Close()
-			_, err = st.Row(b.t.Context(), store.Claims(0), store.LevelPrefix+"hold")
-			return err == nil
 		},
 	},
 	{

@@ -25,7 +25,7 @@ const (
 	// usesPerRow is how many uses a row holds. One more evicts the oldest.
 	// From then on, only the provider rejects the evicted token.
 	// On average that takes 131,072 later newcomers, while a token is valid for only five minutes.
-	// Keep a row below 682 bytes: a restore writes 48 rows in one commit, also in older releases.
+	// Keep a row below 682 bytes: a restore writes 48 rows in one commit.
 	usesPerRow = 32
 	// attemptsMax is how often MarkUsed tries a write whose outcome is unknown. Then it returns the error.
 	attemptsMax = 3

@@ -57,7 +57,6 @@ func (st *State) Apply(e *event.Event) {
 
 // Correct stores a correction of the event that the job end has ended.
 // previousEndMs is when the event before it ended, or 0 for the board's first event.
-// The caller must first raise the board's level for feature.EventCorrections.
 func (s *Service) Correct(
 	ctx context.Context, previousEndMs int64, end board.Job, change board.EventCorrection, by, why string,
 ) error {

@@ -56,7 +56,6 @@ func (s *Service) CarryDecisions(ctx context.Context, from store.Journals, unrea
 var errNotConcerned = errors.New("the decision does not concern this board")
 
 // decideCarried returns another board's decision, or errNotConcerned if its group is missing or removed here.
-// Release 0.3.0 would report the journal as damaged if it had an event about a removed group.
 func (st *state) decideCarried(e *event.Event) (*event.Event, error) {
 	g := st.all[e.Group]
 	if g == nil {

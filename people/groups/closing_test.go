@@ -33,7 +33,7 @@ func (h *hosted) Closing(context.Context) (*board.SettingsRecord, error) {
 }
 
 func (h *hosted) startNode() *Service {
-	s := Open(Config{Store: mem.NewShared(h.data), Level: fixedPeople{}, Erasures: fixedPeople{}, Moderation: fixedPeople{}, Event: h, Log: slog.New(slog.DiscardHandler)})
+	s := Open(Config{Store: mem.NewShared(h.data), Erasures: fixedPeople{}, Moderation: fixedPeople{}, Event: h, Log: slog.New(slog.DiscardHandler)})
 	h.t.Cleanup(s.Close)
 	return s
 }

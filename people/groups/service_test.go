@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -22,16 +21,14 @@ import (
 type fixedPeople struct {
 	erased   []board.UserID
 	erasedMs int64 // 0 for just now
-	waiting  error
 }
 
-func (p fixedPeople) UseFeature(context.Context, feature.Feature) error { return p.waiting }
-func (p fixedPeople) Erased() []board.UserID                            { return p.erased }
-func (fixedPeople) Removed(board.UserID, int64) bool                    { return false }
-func (fixedPeople) RemovedSince(board.UserID, int64) bool               { return false }
-func (fixedPeople) Reversed(string, int64) bool                         { return false }
-func (fixedPeople) Changes([]board.UserID) uint64                       { return 0 }
-func (fixedPeople) Revision() uint64                                    { return 0 }
+func (p fixedPeople) Erased() []board.UserID              { return p.erased }
+func (fixedPeople) Removed(board.UserID, int64) bool      { return false }
+func (fixedPeople) RemovedSince(board.UserID, int64) bool { return false }
+func (fixedPeople) Reversed(string, int64) bool           { return false }
+func (fixedPeople) Changes([]board.UserID) uint64         { return 0 }
+func (fixedPeople) Revision() uint64                      { return 0 }
 
 func (p fixedPeople) ErasedAtMs(board.UserID) int64 {
 	return cmp.Or(p.erasedMs, time.Now().UnixMilli())
@@ -41,7 +38,7 @@ func (p fixedPeople) ErasedAtMs(board.UserID) int64 {
 func openNode(t *testing.T, data *mem.Data, people fixedPeople, script mem.Script) *Service {
 	st := mem.NewShared(data)
 	st.SetScript(script)
-	s := Open(Config{Store: st, Level: people, Erasures: people, Moderation: people, Log: slog.New(slog.DiscardHandler)})
+	s := Open(Config{Store: st, Erasures: people, Moderation: people, Log: slog.New(slog.DiscardHandler)})
 	t.Cleanup(s.Close)
 	return s
 }
@@ -176,14 +173,6 @@ func TestLoadingHoldsUpOnlyGroups(t *testing.T) {
 			t.Errorf("after loading: %v", err)
 		}
 	})
-}
-
-func TestGroupsWaitForAnUpgrade(t *testing.T) {
-	data := mem.NewData()
-	_, err := openNode(t, data, fixedPeople{waiting: feature.ErrWaiting}, nil).Found(t.Context(), "ann", "Red")
-	if !errors.Is(err, feature.ErrWaiting) || data.Head(store.Groups()).Version != 0 {
-		t.Errorf("got %v, want nothing to be stored", err)
-	}
 }
 
 // A crash leaves a single commit done or not begun, and a node that starts afterwards needs nothing else.

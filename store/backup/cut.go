@@ -93,7 +93,7 @@ func sameStage(a, b store.Row) bool {
 }
 
 // readHeads sets the cut. Each journal is read before those that it refers to: placements refer to settings, and settings and groups need the
-// board's level, which is in the journal of people.
+// board's format, which is in the journal of people.
 func (c *copier) readHeads(ctx context.Context) error {
 	blocks, err := c.listBlocks(ctx)
 	if err != nil {

@@ -60,16 +60,12 @@ func (s *Store) restoringError(marker store.Meta) error {
 }
 
 // FinishRestore replaces the marker that BeginRestore wrote with the board's description m. From then on, nodes can
-// serve the board. upgraded says that the backup has data that release 0.2.0 would misread. The same write then sets
-// store.FormatUpgraded, so that 0.2.0 never gets a chance to open the board. See ExcludeOldReleases.
-func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta, upgraded bool) error {
-	if upgraded {
-		m.Format = store.FormatUpgraded
-	}
+// serve the board.
+func (s *Store) FinishRestore(ctx context.Context, id uint64, m store.Meta) error {
 	var applied bool
 	err := s.request(ctx, requestKind{op: opCreate}, "finish the restore", func() (err error) {
 		query := s.query(ctx, boardPublish,
-			m.Format, int64(m.Epoch), m.Shards, s.dataCentre, m.CreatedAtMs, s.serial.String(),
+			store.FormatUpgraded, int64(m.Epoch), m.Shards, s.dataCentre, m.CreatedAtMs, s.serial.String(),
 			boardID, formatRestoring, int64(id))
 		applied, err = query.MapScanCAS(map[string]any{})
 		return err

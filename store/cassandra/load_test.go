@@ -55,7 +55,7 @@ func TestRestoreCanBeRepeated(t *testing.T) {
 	want("the same backup", s.BeginRestore(t.Context(), id, 1), nil)
 	load(s, parts)
 	meta := store.Meta{Format: store.FormatVersion, Epoch: 9, Shards: 64, DataCentre: testDC, CreatedAtMs: 5}
-	want("finish", s.FinishRestore(t.Context(), id, meta, false), nil)
+	want("finish", s.FinishRestore(t.Context(), id, meta), nil)
 	if got, err := s.Meta(t.Context()); err != nil || got != meta {
 		t.Errorf("got %+v, %v; want %+v", got, err, meta)
 	}
@@ -64,7 +64,7 @@ func TestRestoreCanBeRepeated(t *testing.T) {
 	mustApply(t, s, shardCommit(1, 51, 2, append(row("ann", "new"), row("bob", "new")...)...))
 	mustApply(t, s, &store.Commit{Partition: store.Claims(1), Rows: row("name", "new"), Expected: []byte("loaded")})
 	load(interrupted, parts[3:]) // it was only paused
-	want("a late finish", interrupted.FinishRestore(t.Context(), id, meta, false), store.ErrExists)
+	want("a late finish", interrupted.FinishRestore(t.Context(), id, meta), store.ErrExists)
 	want("a new restore", s.BeginRestore(t.Context(), id, 1), store.ErrExists)
 	wantEntries(t, s, 3, append(attempts, 2)...)
 	for _, part := range parts[len(parts)-3:] {

@@ -62,6 +62,9 @@ func (s *Store) Create(ctx context.Context, m store.Meta) error {
 	if m.DataCentre == "" {
 		m.DataCentre = s.dataCentre
 	}
+	if m.Format == store.FormatVersion {
+		m.Format = store.FormatUpgraded
+	}
 	if m.DataCentre != s.dataCentre {
 		return fmt.Errorf("cassandra: create the board in data centre %s from %s: %w",
 			m.DataCentre, s.dataCentre, store.ErrInvalid)

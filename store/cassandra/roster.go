@@ -10,7 +10,7 @@ import (
 // In the roster, each running placed node keeps an entry about itself, so that the nodes find each other.
 //
 // The roster is a partition of the table snapshots, under a number that no block has. A table of its own would need a
-// change of the schema, and a node may lack the permission for that. Older releases never read this partition.
+// change of the schema, and a node may lack the permission for that.
 //
 // The column slot holds a hash of the node's address. The column data holds the address, a line break and the entry.
 // A row expires after 60 seconds, so the entry of a dead node disappears.

@@ -207,7 +207,7 @@ func initFormat(f vfs.FS, dir string) error {
 			return err
 		}
 	}
-	if err := writeFormat(f, f.PathJoin(dir, formatFileFirst), format{Format: store.FormatVersion, Pebble: uint64(engineFormat)}); err != nil {
+	if err := writeFormat(f, f.PathJoin(dir, formatFileFirst), format{Format: store.FormatUpgraded, Pebble: uint64(engineFormat)}); err != nil {
 		return err
 	}
 	return syncDir(f, dir)

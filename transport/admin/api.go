@@ -73,6 +73,8 @@ type Deps struct {
 	AddDelays func(context.Context, []board.RegionReport)
 	// Drain asks the process to drain and exit, and must not block. It is optional.
 	Drain func()
+	// Upgrade returns the board's format, and why it is not the newest.
+	Upgrade func() board.UpgradeReport
 	// ParsePalette reads the colours in a file. It is optional.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
 

@@ -103,12 +103,11 @@ func rosterRoutes(deps *Deps, users *staff.UserFinder) []route.Route {
 func operateRoutes(deps *Deps) []route.Route {
 	return routesOf(
 		&operate.Cluster{
-			Info:           deps.ClusterInfo,
-			Status:         deps.Status,
-			Drain:          deps.Drain,
-			Registry:       deps.Registry,
-			RegistryErrors: deps.Auth.RegistryErrors,
-			Log:            deps.Log,
+			Info:    deps.ClusterInfo,
+			Status:  deps.Status,
+			Drain:   deps.Drain,
+			Upgrade: deps.Upgrade,
+			Log:     deps.Log,
 		},
 		&operate.Regions{Info: deps.ClusterInfo, AddDelays: deps.AddDelays},
 		&operate.Exports{

@@ -108,7 +108,7 @@ func (c *Cookies) deleteShared(w http.ResponseWriter, r *http.Request, name stri
 	}
 }
 
-// SetHint sets the hint if a browser has a session cookie without it, as after a sign-in at an older node.
+// SetHint sets the hint if a browser has a session cookie without it, because the session is older than the hint.
 // Call it only for answers that caches do not share.
 func (c *Cookies) SetHint(w http.ResponseWriter, r *http.Request) {
 	if hasCookie(r, c.signer.CookieName()) && !hasCookie(r, c.hintName()) {

@@ -15,7 +15,6 @@
 //   - A long name does not fit into a user ID. Its short form is the beginning that does.
 //   - A known user is an ID that the board has seen before, with or without an entry.
 //   - A program is a client that is not a browser, such as a bot.
-//   - Older nodes run an earlier release during a rolling upgrade.
 //   - An anonymous visitor has a token with a generated ID, and no name yet.
 //   - A newcomer is somebody who asks for a new identity.
 //   - The sign-in quota limits how many identities one network gets in an hour.

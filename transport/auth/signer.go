@@ -43,7 +43,7 @@ const (
 	tokenTTL = 180 * 24 * time.Hour
 )
 
-// The flags of a token. Older nodes ignore the newer flags, so tokens work during a rolling upgrade.
+// The flags of a token. A reader ignores the flags that it does not know.
 // A token with neither flagEntry nor flagArrival is name-only (Identity.nameOnly).
 const (
 	flagAnonymous = 1 << iota

@@ -29,7 +29,7 @@ type Problem struct {
 	ClosedUntilMs int64 `json:"closed_until_ms,omitempty"`
 	// For a name that is taken: it is not somebody else's, but looks like it.
 	Similar bool `json:"similar,omitempty"`
-	// For a refused request: it needs a feature that waits until an upgrade is finished.
+	// For a refused request: it needs a newer format, which waits until all nodes are upgraded.
 	Upgrading bool `json:"upgrading,omitempty"`
 	// For the first host's link, which needs a name: the role that the link gives.
 	Role board.Role `json:"role,omitempty"`

@@ -32,6 +32,7 @@ type State struct {
 	OtherKey bool       // see actors.Config
 	Store    store.Store
 	Roster   store.Roster // nil if the store has no roster
+	Format   int          // see actors.Config
 	Network  Network      // nil if the node is not part of a cluster
 	Env      Environment
 	Clock    *GuardedClock

@@ -96,8 +96,6 @@ var actions = []action{
 	{"move", 1, (*game).move},
 	{"reset", 1, (*game).reset},
 	{"crash", 3, (*game).crash},
-	{"hold the level", 1, (*game).holdLevel},
-	{"finish the upgrade", 2, (*game).finishUpgrade},
 }
 
 // colours is how many colours of the palette are used. Few, so that they repeat.

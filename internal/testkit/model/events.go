@@ -59,7 +59,7 @@ func (g *game) correct(e event, hidden bool) {
 	}
 	c := correction{event: e, title: fmt.Sprint("Title ", g.number(g.now)), hidden: hidden}
 	g.tell("call event %d %q (hidden: %t)", number, c.title, hidden)
-	_, done := send(g, !g.held, func() (board.FinishedEvent, error) {
+	_, done := send(g, true, func() (board.FinishedEvent, error) {
 		return g.admin.CorrectEvent(g.ctx, number, board.EventCorrection{Title: &c.title, Hidden: &hidden}, "")
 	})
 	if done {

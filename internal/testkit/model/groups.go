@@ -229,7 +229,7 @@ func (g *game) editGroup(v verb) {
 		g.changeGroup(c, leads && !inResult, "PUT", path+"/name", map[string]any{"name": c.text})
 	case lists:
 		c.listed = !group.listed
-		g.changeGroup(c, leads && !g.held, "PUT", path+"/listed", map[string]any{"listed": c.listed})
+		g.changeGroup(c, leads, "PUT", path+"/listed", map[string]any{"listed": c.listed})
 	case appoints:
 		c.editor = g.somebody()
 		if slices.Contains(group.editors, c.editor) || len(group.editorSince) == board.GroupEditorsMax {
@@ -280,7 +280,7 @@ func (g *game) moderateGroup() {
 	case group.id == "":
 	case group.removed:
 		c.verb = restores
-		g.changeGroup(c, !g.held, "POST", path+"/restore", map[string]any{"by": by})
+		g.changeGroup(c, true, "POST", path+"/restore", map[string]any{"by": by})
 	case c.verb == removes:
 		g.changeGroup(c, true, "DELETE", path+"?by="+by, nil)
 	case c.verb == renames:

@@ -46,7 +46,6 @@ type model struct {
 	reports  []*report
 
 	corrections []correction
-	held        bool // the operator holds the board for heldRelease, so newer features must be refused
 }
 
 // history is the part of the model that a restore takes from the backup. Its lists only grow.

@@ -135,7 +135,7 @@ func (g *game) planCaptcha() { g.addPlan(plan{g.inSomeDays(), []patch{captchaOnO
 func (g *game) addPlan(p plan) {
 	g.tell("plan %v", p)
 	next := g.current().withPlan(p)
-	allowed := g.current().mayBecome(next) && (!g.held || !slices.ContainsFunc(p.patches, waitsForUpgrade))
+	allowed := g.current().mayBecome(next)
 	g.changePlans(p, next, allowed)
 }
 

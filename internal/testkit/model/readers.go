@@ -44,7 +44,6 @@ var readers = []reader{
 	{"painters", (*game).readPainters},
 	{"parties", (*game).readParties},
 	{"pictures", (*game).readPictures},
-	{"upgrade", (*game).readUpgrade},
 	{"timing", (*game).readTiming},
 	{"projector", (*game).readProjector},
 }

@@ -35,8 +35,6 @@ type Node interface {
 	SetDiskBack(disk string) error
 	// SolveCaptcha returns the token of a solved captcha.
 	SolveCaptcha() string
-	// HoldLevel gives the next Start, and no later one, the flag --hold-level.
-	HoldLevel(release string)
 	// CrashAfter lets the store take this many more writes. It loses all later ones, until the next Start.
 	CrashAfter(writes int)
 	// Crashed reports whether the store has lost a write.

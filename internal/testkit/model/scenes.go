@@ -50,9 +50,9 @@ var scenes = []string{
 		"next event, put a template, look, rename a group, look, moderate a group",
 	"found a group, put a template, join, add an editor, place, resign, list a group, look, remove, look, undo a removal",
 
-	// A hold outlasts all maintenance, and an older backup does not bring it back.
-	"back up, hold the level, restore, found a group, list a group, look, move, set the open area, reset, look, next event, " +
-		"correct an event, back up, finish the upgrade, restore, set the open area",
+	// Listings, open areas and corrections outlast all maintenance.
+	"back up, restore, found a group, list a group, look, move, set the open area, reset, look, next event, " +
+		"correct an event, back up, restore, set the open area",
 
 	// Rollbacks reach stamps and clears. A job writes nothing on a tile that has the right colour already.
 	"place, stamp, roll back an area, look, undo, undo, look, place, remove, clear, undo a removal, look, undo",

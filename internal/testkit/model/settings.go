@@ -79,13 +79,6 @@ func merged(patches []patch) (all patch) {
 
 func describe(patches ...patch) string { return string(must(json.Marshal(merged(patches)))) }
 
-// waitsForUpgrade reports whether a held board must refuse a patch, now or as a plan.
-func waitsForUpgrade(p patch) bool {
-	s := settings{}.with(p)
-	return s.private || s.captcha || s.curtain || s.namesOff || s.area != board.Rect{} ||
-		s.invitesOnly || s.wordsID != ""
-}
-
 // addSettings adds a version that a person has made.
 func (g *game) addSettings(next settings) {
 	next.decided = g.current().ranksAfter(next, g.now)
@@ -102,7 +95,7 @@ func (g *game) addUndecided(next settings) {
 func (g *game) change(p patch) {
 	g.tell("set %s", describe(p))
 	next := g.current().with(p)
-	allowed := g.current().mayBecome(next) && (!g.held || !waitsForUpgrade(p))
+	allowed := g.current().mayBecome(next)
 	_, done := send(g, allowed, func() (board.SettingsRecord, error) {
 		return g.admin.ChangeSettings(g.ctx, must(g.admin.Settings(g.ctx)).Version, p, "")
 	})

@@ -12,11 +12,8 @@ type RoomSet struct {
 
 func (RoomSet) validate() error { return nil }
 
-// Upgraded raises the board's level (package feature). The first such event precedes the first claim in a row.
-type Upgraded struct {
-	Level   int
-	By, Why string
-}
+// Upgraded says that the board's format has risen. Package migrate writes and reads these events.
+type Upgraded struct{}
 
 func (Upgraded) validate() error { return nil }
 

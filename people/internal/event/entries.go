@@ -51,7 +51,7 @@ type LinkUsed struct {
 func (LinkUsed) validate() error { return nil }
 
 // Claimed says that somebody took a name without an invite. The name is also their ID.
-// Only a board without rows stores a claim as an event.
+// Only old boards have such events, because a claim is now a row.
 type Claimed struct {
 	ID   string
 	Name board.Name

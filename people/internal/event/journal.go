@@ -39,8 +39,8 @@ type Config struct {
 
 	// Validate returns an error if an event contradicts the state.
 	Validate func(*Event) error
-	// Apply applies the next event to the state. After an error, the state must be unchanged.
-	Apply func(context.Context, *Event) error
+	// Apply applies the next event to the state.
+	Apply func(*Event)
 }
 
 // Journal appends the events that decisions return, and applies the events of all nodes in one order.
@@ -142,7 +142,7 @@ func (j *Journal) encode(e *Event) ([]byte, error) {
 }
 
 // apply checks and applies the next stored event.
-func (j *Journal) apply(ctx context.Context, stored store.JournalEntry) error {
+func (j *Journal) apply(_ context.Context, stored store.JournalEntry) error {
 	e, err := Decode(stored.Value)
 	if errors.Is(err, store.ErrCorrupt) {
 		return fmt.Errorf("%w (event %d)", err, stored.Version)
@@ -156,9 +156,7 @@ func (j *Journal) apply(ctx context.Context, stored store.JournalEntry) error {
 	if err := j.cfg.Validate(e); err != nil {
 		return fmt.Errorf("people: event %d: %w: %w", stored.Version, store.ErrCorrupt, err)
 	}
-	if err := j.cfg.Apply(ctx, e); err != nil {
-		return err
-	}
+	j.cfg.Apply(e)
 	j.version = stored.Version
 	return nil
 }

@@ -7,11 +7,11 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/migrate"
 )
 
-// This file converts between an Event and its stored form. Older releases read that form, so it never changes.
+// This file converts between an Event and its stored form. Journals keep that form for ever, so it never changes.
 
 // kind is the stored name of a Body's type.
 type kind string
@@ -27,17 +27,14 @@ const (
 	kindReported      kind = "reported"
 	kindReportHandled kind = "settled"
 	kindBanned        kind = "banned"
-
-	// Releases up to 0.2.0 stop reading at the kinds below.
-	kindUpgraded     kind = "upgraded"
-	kindLinkReplaced kind = "relinked"
-	kindRenamed      kind = "renamed"
-	kindErased       kind = "erased"
-	kindBansFound    kind = "bans_found"
-	kindBulkBegun    kind = "bulk"
-	kindBulkFinished kind = "bulk_finished"
-
-	kindCorrected kind = "event_corrected" // needs feature.EventCorrections
+	kindUpgraded      kind = "upgraded"
+	kindLinkReplaced  kind = "relinked"
+	kindRenamed       kind = "renamed"
+	kindErased        kind = "erased"
+	kindBansFound     kind = "bans_found"
+	kindBulkBegun     kind = "bulk"
+	kindBulkFinished  kind = "bulk_finished"
+	kindCorrected     kind = "event_corrected"
 )
 
 // stored is the JSON of an event. All kinds share it, and each uses a few of its fields.
@@ -66,7 +63,7 @@ type stored struct {
 	Account      string            `json:"account,omitempty"`
 	PasswordHash string            `json:"password,omitempty"`
 	Room         string            `json:"room,omitempty"`
-	Level        int               `json:"level,omitempty"` // 0 means 1
+	Format       int               `json:"level,omitempty"`
 	Epoch        uint64            `json:"epoch,omitempty"`
 	Report       *board.Report     `json:"report,omitempty"`
 	Ban          *board.Ban        `json:"ban,omitempty"`
@@ -110,11 +107,6 @@ func (s *stored) setBody(body Body) {
 	case LinkUsed:
 		s.Kind = kindLinkUsed
 		s.setNewEntries(NewEntry(b)) // it has the same fields
-	case Claimed:
-		s.Kind = kindClaimed
-		s.SinceMs, s.WaitMs = b.SinceMs, b.WaitMs
-		s.Account, s.PasswordHash = b.Account, b.PasswordHash
-		s.setNewEntries(NewEntry{ID: b.ID, Owner: Owner{Name: b.Name}})
 	case FirstHost:
 		s.Kind, s.By = kindFirstHost, string(b.Owner.ID())
 		s.Role, s.Replaces = board.RoleHost, b.Replaces
@@ -143,9 +135,8 @@ func (s *stored) setBody(body Body) {
 	case RoomSet:
 		s.Kind, s.By, s.Why = kindRoomSet, b.By, b.Why
 		s.Room = b.Seed
-	case Upgraded:
-		s.Kind, s.By, s.Why = kindUpgraded, b.By, b.Why
-		s.Level = b.Level
+	case Claimed, Upgraded:
+		panic(fmt.Sprintf("people: events of the type %T are only read", b))
 	case Corrected:
 		s.Kind, s.By, s.Why = kindCorrected, b.By, b.Why
 		s.Correction = &storedCorrection{b.EndJob, b.Number, b.StartMs, b.EventCorrection}
@@ -202,9 +193,6 @@ func allEmpty[T ~string](list []T) bool {
 	return true
 }
 
-// MayBeUpgraded returns true for the stored form of every Upgraded, and for few other events. It decodes nothing.
-func MayBeUpgraded(value []byte) bool { return bytes.Contains(value, []byte(kindUpgraded)) }
-
 // Decode reads a stored event. The error wraps store.ErrFormat if the event needs a newer release,
 // and store.ErrCorrupt if it is malformed.
 func Decode(value []byte) (*Event, error) {
@@ -216,8 +204,8 @@ func Decode(value []byte) (*Event, error) {
 	if !known {
 		return nil, fmt.Errorf("people: %w: an event of the kind %q: start the newer placed", store.ErrFormat, s.Kind)
 	}
-	if s.Level > feature.Level() {
-		return nil, store.NewerFormat("a board of level", s.Level, feature.Level())
+	if err := migrate.CheckKnown(s.Format); err != nil {
+		return nil, err
 	}
 	body, err := s.checkedBody(want)
 	if err != nil {
@@ -327,7 +315,7 @@ func (s *stored) body() Body {
 	case kindRoomSet:
 		return RoomSet{Seed: s.Room, By: s.By, Why: s.Why}
 	case kindUpgraded:
-		return Upgraded{Level: max(s.Level, 1), By: s.By, Why: s.Why}
+		return Upgraded{}
 	case kindCorrected:
 		c := s.Correction
 		return Corrected{

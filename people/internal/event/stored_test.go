@@ -1,6 +1,7 @@
 package event
 
 import (
+	"encoding/json"
 	"errors"
 	"path/filepath"
 	"strings"
@@ -20,12 +21,17 @@ func TestDecodingLosesNothing(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", line, err)
 			}
+			var s stored
+			if err := json.Unmarshal([]byte(line), &s); err != nil {
+				t.Fatal(err)
+			}
+			seen[s.Kind] = true
+			if s.Kind == kindClaimed || s.Kind == kindUpgraded {
+				continue // these are only read. TestStoredEventsKeepTheirMeaning covers them
+			}
 			if again, err := Encode(e); string(again) != line {
 				t.Errorf("%s:\n got %swant %s%v", path, again, line, err)
 			}
-			var s stored
-			s.setBody(e.Body)
-			seen[s.Kind] = true
 		}
 	}
 	for kind := range shapes {

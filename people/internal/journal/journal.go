@@ -40,9 +40,6 @@ type Config[R any] struct {
 	Store     store.Store
 	Partition store.Partition
 	Owner     store.Owner // of this node's commits
-	// MayBeMissing makes the journal count as empty if the store does not know its partition.
-	// That happens on an edge node whose store is on a node of an older release.
-	MayBeMissing bool
 	// OrdinaryMax and UrgentMax are how many decisions may wait. More are refused with board.ErrRegistryBusy.
 	OrdinaryMax, UrgentMax int
 

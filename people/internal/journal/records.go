@@ -90,10 +90,6 @@ func (j *Journal[R]) CatchUp(ctx context.Context) error { return j.catchUp(ctx, 
 
 func (j *Journal[R]) catchUp(ctx context.Context, st store.Journals) error {
 	_, err := j.catchUpAndFind(ctx, st, nil)
-	unknownPartition := errors.Is(err, store.ErrInvalid)
-	if j.cfg.MayBeMissing && unknownPartition {
-		err = nil
-	}
 	if err == nil && !j.IsLoaded() {
 		close(j.loaded)
 	}

@@ -6,7 +6,7 @@
 //   - A node announces each user in a journal of store.NamedUsers, before it inserts their row. The others follow
 //     those journals. A crash between the two writes only leaves a user in the set who has no row.
 //   - Each node scans the rows once after its start. That finds the rows which nobody has announced: those of older
-//     releases, and those that a restore has copied. So backups need not have the journals.
+//     boards, and those that a restore has copied. So backups need not have the journals.
 //
 // Begin with Set.MayHaveRow, then read Set.Update and Set.Announce.
 package named
@@ -43,7 +43,6 @@ type Set struct {
 	store     store.Store
 	announcer *announcer
 	asked     atomic.Bool // MayHaveRow was called since the last Update
-	announced atomic.Bool // Announce was called since the last TakeAnnounced
 
 	// Only Update uses these two.
 	scanned  int                              // how many partitions of rows are in the filter
@@ -72,7 +71,6 @@ func (s *Set) MayHaveRow(user board.UserID) bool {
 
 // Announce adds a user to the sets of all nodes. Insert the user's row only after it has succeeded.
 func (s *Set) Announce(ctx context.Context, user board.UserID) error {
-	s.announced.Store(true)
 	h := hashOf(user)
 	s.add(h)
 	if err := s.announcer.announce(ctx, h); err != nil {
@@ -81,11 +79,7 @@ func (s *Set) Announce(ctx context.Context, user board.UserID) error {
 	return nil
 }
 
-// TakeAnnounced reports whether this node has announced a user since the last call.
-func (s *Set) TakeAnnounced() bool { return s.announced.Swap(false) }
-
 // Update adds the users that the set lacks. The first call scans all rows. After an error, the next call continues.
-// Call Update only once every node that can insert a row announces it.
 //
 // If nobody has called MayHaveRow since the last call, the set expires. So an idle node makes no requests.
 func (s *Set) Update(ctx context.Context) error {

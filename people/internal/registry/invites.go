@@ -78,17 +78,14 @@ func (reg *Registry) DecideLinkUse(id string, guest event.Owner, nowMs int64) (*
 	case entry.UsedMs != 0:
 		return nil, nil
 	case entry.User != "":
-		owner := event.Owner{Name: board.Name(entry.User)} // 0.1.0 and 0.2.0 need a name in the event
-		return event.New(nowMs, event.LinkUsed{ID: id, Owner: owner}), nil
+		return event.New(nowMs, event.LinkUsed{ID: id}), nil
 	case guest.Name == "":
 		return nil, board.ErrNameNeeded
 	}
 	if err := reg.Names.CheckFree(guest.Name); err != nil {
 		return nil, err
 	}
-	// A board without rows may have nodes of 0.2.0, which always make the name the ID.
-	keepsID := reg.hasRows && !reg.HasEntryOrErased(guest.User)
-	if !keepsID {
+	if reg.HasEntryOrErased(guest.User) {
 		guest.User = ""
 	}
 	return event.New(nowMs, event.LinkUsed{ID: id, Owner: guest}), nil

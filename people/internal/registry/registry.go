@@ -22,7 +22,6 @@ type Registry struct {
 	// signIn is the node's sign-in mode: open, invite, accounts, jwt or proxy.
 	// It affects decisions, but never how events are applied.
 	signIn  string
-	hasRows bool
 	hadHost bool
 
 	list   []*board.NameEntry // oldest first
@@ -60,9 +59,6 @@ func New(signIn string) *Registry {
 // IsExternal reports whether names come from an identity provider or a proxy in a sign-in mode.
 func IsExternal(signIn string) bool { return signIn == "jwt" || signIn == "proxy" }
 
-// HasRows reports whether the board's level allows claims in rows.
-func (reg *Registry) HasRows() bool { return reg.hasRows }
-
 // HadHost reports whether anybody has ever been a host.
 func (reg *Registry) HadHost() bool { return reg.hadHost }
 
@@ -87,7 +83,7 @@ func (reg *Registry) HasEntryOrErased(user board.UserID) bool {
 func (reg *Registry) NeedsRow(user board.UserID) bool {
 	entry := reg.byUser[user]
 	allInJournal := entry != nil && !reg.beganAsRow[entry.ID] && reg.Names.Current(user) != ""
-	return reg.hasRows && !allInJournal
+	return !allInJournal
 }
 
 // WasInvited reports whether a user has ever had an invite that was made without a role.

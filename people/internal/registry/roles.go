@@ -69,7 +69,7 @@ func (reg *Registry) createWithRole(r board.RoleRequest, p Person, id string, no
 	hasName := hasEntry || reg.Names.Current(p.User) != ""
 	owner := event.Owner{Name: board.Name(r.Name)}
 	switch {
-	case reg.hasRows && hasName:
+	case hasName:
 		owner = event.Owner{User: p.User} // they keep their name, which stays out of the event
 	case !hasEntry && !external:
 		if err := reg.Names.CheckFree(owner.Name); err != nil {

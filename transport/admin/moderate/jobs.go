@@ -167,7 +167,7 @@ func (h *Jobs) rollbackJob(ctx context.Context, body *rollbackRequest) (board.Jo
 	}
 	users = moderation.Distinct(users) // two names may stand for one user
 	if len(users) > 0 {
-		job.User = users[0] // for older nodes, which ignore Users
+		job.User = users[0] // the API has both fields
 		job.Users = board.NewUserList(users...)
 	}
 	return job, nil

@@ -113,10 +113,10 @@ func notPlanned(plan []board.PlannedChange, id string) error {
 	return staff.BadRequestf("there is no change %q. The planned changes are: %s", id, strings.Join(ids, ", "))
 }
 
-// decodeReplacement decodes a request that replaces all settings. Fields that were added after release 0.1.0 keep their
-// values when they are left out, because older tools do not know them. To reset one, a request must name it.
+// decodeReplacement decodes a request that replaces all settings. The fields of KeptIfOmitted keep their
+// values when they are left out, as the API promises. To reset one, a request must name it.
 func decodeReplacement(current *board.Settings, encoded []byte) (board.Settings, error) {
-	next := current.KeptIfOmitted() // has only those newer fields
+	next := current.KeptIfOmitted() // has only those fields
 	if err := httpjson.DecodeStrict(encoded, &next); err != nil {
 		return next, err
 	}

@@ -56,8 +56,8 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 		const advice = "If this lasts, add capacity or raise the cooldown"
 		fmt.Fprintf(w, "overloaded: most nodes wait for the %s. %s\n", resource, advice)
 	}
-	if u := r.Upgrade; len(u.Waiting) > 0 {
-		fmt.Fprintf(w, "These features cannot be turned on yet: %s.\n%s.\n", strings.Join(u.Waiting, ", "), u.Reason)
+	if r.Upgrade.Reason != "" {
+		fmt.Fprintf(w, "upgrade: %s\n", r.Upgrade.Reason)
 	}
 }
 

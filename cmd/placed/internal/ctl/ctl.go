@@ -49,7 +49,6 @@ type Command struct {
 	Board     boardCommand     `cmd:"" help:"Reset the board."`
 	Status    statusCommand    `cmd:"" help:"Show the node's status."`
 	Cluster   clusterCommand   `cmd:"" help:"Show the nodes of the board; add or drain one."`
-	Upgrade   upgradeCommand   `cmd:"" help:"Finish an upgrade that --hold-level holds."`
 	Region    regionCommand    `cmd:"" help:"Show the regions; change their size."`
 	Verify    verifyCommand    `cmd:"" help:"Check the stored board for inconsistencies by replaying its history."`
 }

@@ -43,7 +43,9 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 			if st.Backup != nil {
 				printBackup(w, st.Backup)
 			}
-			printUpgrade(w, st.Upgrade)
+			if st.Upgrade.Reason != "" {
+				fmt.Fprintf(w, "upgrade\t%s\n", st.Upgrade.Reason)
+			}
 			for _, warning := range st.Warnings {
 				fmt.Fprintf(w, "warning\t%s\n", warning)
 			}

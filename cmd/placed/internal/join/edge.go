@@ -107,7 +107,7 @@ func awaitOwner(ctx context.Context, client *cluster.Client, log *slog.Logger) (
 		case err == nil:
 			return info, nil
 		case errors.Is(err, cluster.ErrNoHandler):
-			return info, errors.New("that node takes no edges: it is an edge itself, uses Cassandra, or runs an older placed. Name the node with the embedded store")
+			return info, errors.New("that node takes no edges: it is an edge itself, or uses Cassandra. Name the node with the embedded store")
 		case errors.Is(err, cluster.ErrOtherSecret):
 			return info, fmt.Errorf("%w. %s", cluster.ErrOtherSecret, OtherSecretAdvice)
 		case !errors.Is(err, cluster.ErrHandshake):
@@ -150,6 +150,9 @@ func (o *EdgeStore) startEdge(ctx context.Context, n *Node, config cluster.Confi
 		AwaitNextPoll(ctx)
 	}
 	n.Leave()
+	if errors.Is(err, cluster.ErrOlderRelease) {
+		return err
+	}
 	if info, err := fetchOwnerInfo(ctx, o.client); err != nil || info.Incarnation != o.info.Incarnation {
 		return ErrOwnerUnreachable
 	}

@@ -14,9 +14,10 @@ import (
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/migrate"
 )
 
-// startActors joins the cluster, if there is one, and starts the actors.
+// startActors joins the cluster, if there is one, migrates the board, and starts the actors.
 func (n *Node) startActors(ctx context.Context) (err error) {
 	config := n.actorsConfig()
 	config.OtherKey, err = n.hasOtherKey(ctx)
@@ -29,6 +30,9 @@ func (n *Node) startActors(ctx context.Context) (err error) {
 	}
 	n.onClose(n.member.Close)
 	n.keepClusterPorts()
+	if err := n.migrate(ctx, config); err != nil {
+		return err
+	}
 	n.system, err = actors.Start(ctx, config)
 	if err != nil {
 		return err
@@ -43,6 +47,21 @@ func (n *Node) startActors(ctx context.Context) (err error) {
 	return nil
 }
 
+// migrate brings the board into a format that this release serves. It creates the board in an empty store.
+// It runs after the node has joined the cluster, because gossip shows the older nodes that a migration would stop.
+func (n *Node) migrate(ctx context.Context, actorsConfig actors.Config) (err error) {
+	wallMs, _ := actorsConfig.Clock.Read()
+	if _, err := actors.OpenMeta(ctx, n.wrappedStore, wallMs); err != nil {
+		return fmt.Errorf("open the board: %w", err)
+	}
+	config := migrate.Config{Store: n.wrappedStore, Roster: actorsConfig.Roster, Log: n.log}
+	if n.member != nil {
+		config.Gossiped = n.member.Formats
+	}
+	n.upgrade, err = migrate.Start(ctx, config)
+	return err
+}
+
 // actorsConfig returns the configuration of a single node's actors. join.Start adapts it to a cluster.
 func (n *Node) actorsConfig() actors.Config {
 	config := actors.DefaultConfig()
@@ -54,6 +73,7 @@ func (n *Node) actorsConfig() actors.Config {
 	config.Store, config.Logger, config.Metrics = n.wrappedStore, n.log, n.metrics
 	config.Board, config.Version, config.Commit = n.config.NewBoard, n.config.Version, n.config.Commit
 	config.Roster, _ = n.store.(store.Roster)
+	config.Format = migrate.Newest()
 	config.BlockCacheBytes = int(n.config.Memory.BlockCacheBytes())
 	config.CachedRows = n.config.Memory.CachedUserRows()
 	config.CrashPoint = n.deps.CrashPoint
@@ -78,6 +98,8 @@ func (n *Node) explainJoin(err error) error {
 	switch {
 	case errors.Is(err, cluster.ErrOtherSecret):
 		return fmt.Errorf("%w. %s", err, join.OtherSecretAdvice)
+	case errors.Is(err, cluster.ErrOlderRelease):
+		return fmt.Errorf("%w. %s", err, migrate.UpgradeAdvice)
 	case host != "" && strings.Contains(err.Error(), "assign requested address"): // protoactor keeps only the text
 		return missingClusterHostError(host)
 	}

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"fmt"
-	"slices"
 	"time"
 
 	"github.com/placed-board/placed/app"
@@ -15,15 +13,11 @@ const (
 	reportsSettle = 5 * time.Second
 	// backupNodeAway is how long the only node with a backup may be away, before the cluster counts as having none.
 	backupNodeAway = 10 * time.Minute
-	// jobsNodeSilent is how long the jobs node may say nothing about its backup. Then it counts as an older release.
-	jobsNodeSilent = time.Minute
 
 	noClusterBackupWarning = "this cluster has no backup: if its keyspace is lost or damaged, so is the event. " +
 		"Give every node the same --backup-to (PLACED_BACKUP_TO): a bucket, or a shared folder"
 	lacksFlagWarning = "other nodes have a --backup-to, but this one has none. " +
 		"No copies are made while it is the jobs node: give every node the same --backup-to"
-	silentJobsNodeWarning = "the jobs node %s reports no --backup-to, so it may make no copies. " +
-		"If it runs 0.5.0 or older, upgrade it"
 	notSharedWarning = "this node does not find the copies that other nodes have in their backup. " +
 		"Give every node the same --backup-to. A folder must be a share that all nodes have mounted"
 )
@@ -36,8 +30,7 @@ type setupFacts struct {
 
 	inCluster bool
 	others    map[string]app.BackupSetup // by address
-	silent    []string                   // members without a report; they are starting, or some node is too old
-	jobsNode  string                     // its address
+	silent    []string                   // members without a report, because they are starting
 }
 
 // setupJudge turns facts into a warning. It remembers how long they have lasted.
@@ -47,7 +40,6 @@ type setupJudge struct {
 
 	last        string    // the last warning of withoutCopies
 	quietUntil  time.Time // a missing backup is not reported before this time
-	silentSince time.Time // since when the jobs node has not reported; zero if it has
 	missedMs    int64     // the time of a copy that only other nodes have found, or 0
 	missedSince time.Time
 }
@@ -57,9 +49,6 @@ func (j *setupJudge) warning(f setupFacts) string {
 	if !f.own.Copies {
 		j.last = j.withoutCopies(f)
 		return j.last
-	}
-	if j.isJobsNodeSilent(f) {
-		return fmt.Sprintf(silentJobsNodeWarning, f.jobsNode)
 	}
 	if j.missesCopy(f) {
 		return notSharedWarning
@@ -88,17 +77,6 @@ func (j *setupJudge) withoutCopies(f setupFacts) string {
 		return ""
 	}
 	return noClusterBackupWarning
-}
-
-func (j *setupJudge) isJobsNodeSilent(f setupFacts) bool {
-	if !slices.Contains(f.silent, f.jobsNode) {
-		j.silentSince = time.Time{}
-		return false
-	}
-	if j.silentSince.IsZero() {
-		j.silentSince = f.now
-	}
-	return f.now.Sub(j.silentSince) > jobsNodeSilent
 }
 
 // missesCopy reports whether another node still finds a copy that this one does not, after both have looked again.

@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -25,7 +24,7 @@ func TestSetupWarnings(t *testing.T) {
 		"declined":            {{999, none, none, ""}, {9, none, copyOf(1), lacksFlagWarning}},
 		"archives here":       {{999, archives, none, ""}},
 		"archives there":      {{999, none, archives, ""}, {599, none, gone, ""}, {9, none, gone, missing}},
-		"older release":       {{999, none, nil, ""}},
+		"still starting":      {{999, none, nil, ""}},
 		"flag missing here":   {{9, none, copyOf(0), lacksFlagWarning}},
 		"shared":              {{60, copyOf(0), copyOf(1), ""}, {60, copyOf(1), copyOf(2), ""}},
 		"ahead of the others": {{999, copyOf(2), copyOf(1), ""}},
@@ -33,16 +32,11 @@ func TestSetupWarnings(t *testing.T) {
 		"not shared": {
 			{66, copyOf(0), copyOf(1), ""}, {9, copyOf(0), copyOf(2), notSharedWarning}, {9, copyOf(2), copyOf(2), ""},
 		},
-		"older jobs node": {
-			{50, copyOf(1), nil, ""},
-			{1, copyOf(1), copyOf(1), ""},
-			{61, copyOf(1), nil, ""},
-			{9, copyOf(1), nil, fmt.Sprintf(silentJobsNodeWarning, "b")},
-		},
+		"silent jobs node": {{999, copyOf(1), nil, ""}},
 	} {
 		judge, now := setupJudge{declined: name == "declined", checkEvery: time.Minute}, time.Unix(1e9, 0)
 		for i, s := range steps {
-			f := setupFacts{own: *s.own, inCluster: true, jobsNode: "b"}
+			f := setupFacts{own: *s.own, inCluster: true}
 			if s.other == nil {
 				f.silent = []string{"b"}
 			} else if s.other != gone {

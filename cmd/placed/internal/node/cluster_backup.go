@@ -154,7 +154,6 @@ func (n *Node) gatherSetup(ctx context.Context) setupFacts {
 			f.silent = append(f.silent, m.Address)
 		}
 	}
-	f.jobsNode = cluster.JobsNode
 	return f
 }
 

@@ -28,7 +28,7 @@ func (n *Node) drainMember(ctx context.Context, address string) error {
 	_, err := n.member.CallOnce(ctx, address, callDrain, nil)
 	switch {
 	case errors.Is(err, cluster.ErrNoHandler):
-		return fmt.Errorf("%w: the node %s is starting, or runs an older release: run placed ctl cluster drain there",
+		return fmt.Errorf("%w: the node %s is still starting: try again in a moment",
 			board.ErrRefused, address)
 	case errors.Is(err, cluster.ErrNoConnection):
 		return fmt.Errorf("%w: the node %s does not answer: stop it on its own machine", board.ErrRefused, address)

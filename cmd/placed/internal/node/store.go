@@ -9,9 +9,9 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/migrate"
 )
 
 // openTimeout bounds how long the store may take to open. Then the start fails. Edges wait without a limit.
@@ -32,7 +32,8 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 		return err
 	}
 	n.wrappedStore = wrap(n.store, n.deps.WrapStore)
-	return people.CheckLevel(ctx, n.store)
+	_, err = migrate.Read(ctx, n.store)
+	return err
 }
 
 // wrap applies a wrapper, which may be nil.

@@ -13,10 +13,8 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
-	"github.com/placed-board/placed/store/cassandra"
 )
 
 // RestoreCommand is placed restore.
@@ -79,7 +77,7 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 	defer abort(nil)
 	old := oldKeyspace{flags: c.storeFlags, target: st, from: from, stderr: s.Err, abort: abort}
 	request.Replaced = old.open
-	result, err := restore.IntoStore(ctx, request, keyspace{st}, from.bar.showCopy)
+	result, err := restore.IntoStore(ctx, request, st, from.bar.showCopy)
 	from.bar.clear()
 	if cause := context.Cause(ctx); errors.Is(cause, errOldKeyspaceAway) {
 		return cause
@@ -101,18 +99,6 @@ func (c *RestoreCommand) fillKeyspace(ctx context.Context, s *terminal.Streams, 
 		"Unless this is a trial restore, place a tile or change a setting once they run. "+
 		"An existing backup then has two boards, until you delete the old one with placed delete-backup.")
 	return c.restoreKeys(ctx, s, st, from.keys, "")
-}
-
-// keyspace is Cassandra as a backup.Target.
-type keyspace struct{ *cassandra.Store }
-
-// FinishRestore keeps 0.2.0 out if the restored board's level is too high for it.
-func (k keyspace) FinishRestore(ctx context.Context, id uint64, m store.Meta) error {
-	level, err := people.StoredLevel(ctx, k.Store)
-	if err != nil {
-		return err
-	}
-	return k.Store.FinishRestore(ctx, id, m, level > 0)
 }
 
 // replaceBoard restores into the data directory. The old board is kept beside the new one.

@@ -78,7 +78,6 @@ type HandedOver struct {
 }
 
 // ListingSet says that the founder has put the group into the directory, or taken it out.
-// It needs feature.ListedGroups.
 type ListingSet struct {
 	User   board.UserID
 	Listed bool
@@ -114,7 +113,7 @@ type Removed struct {
 	Staff Staff
 }
 
-// Restored undoes Removed. It needs feature.GroupUndos.
+// Restored undoes Removed.
 type Restored struct {
 	Staff Staff
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// This file converts between an Event and its stored form. Older releases read that form, so it never changes.
+// This file converts between an Event and its stored form. Journals keep that form for ever, so it never changes.
 
 // kind is the stored name of a Body's type.
 type kind string
@@ -45,8 +45,7 @@ type stored struct {
 	By        string                         `json:"by,omitempty"`
 	Why       string                         `json:"why,omitempty"`
 	Appointed board.UserID                   `json:"appointed,omitempty"`
-	// HandedBy is the member of staff who has made User the founder. It is not By, so that releases up to 0.4.0 read
-	// the event as User's own takeover, which has the same result.
+	// HandedBy is the member of staff who has made User the founder. Without it, the event is User's own takeover.
 	HandedBy string `json:"handed_by,omitempty"`
 }
 
