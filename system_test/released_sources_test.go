@@ -56,6 +56,7 @@ func (r release) openDataDir(t *testing.T, archive, answers string) {
 
 func (r release) openKeyspace(t *testing.T) {
 	keyspace := cassandratest.LoadKeyspace(t, "../store/cassandra/testdata/keyspace-"+r.name+".cql.gz")
+	r.env = []string{sharedSessionKey} // a keyspace does not hold its session key
 	r.check(newNode(t, slices.Concat(r.flags, keyspaceFlags(t, keyspace))...), "cassandra", false)
 }
 

@@ -54,7 +54,7 @@ var (
 var releases = []release{
 	{
 		name:                "0.1.0",
-		sources:             []source{fromStopped, fromKilled, fromBackup, intoCassandra},
+		sources:             []source{fromStopped, fromKilled, fromBackup, intoCassandra, fromKeyspace},
 		flags:               []string{"--auth", "invite"},
 		afterKill:           "after-kill",
 		restoreChangesLinks: true,
@@ -115,7 +115,7 @@ var releases = []release{
 		checkPlayers: checkRequests,
 	},
 	{
-		name:         "0.5.0-held", // the node gets no --hold-level, so the hold must come from the board
+		name:         "0.5.0-held",
 		sources:      []source{fromStopped, fromBackup},
 		env:          []string{sharedSessionKey},
 		checkPlayers: checkRequests,
@@ -149,6 +149,28 @@ var releases = []release{
 		sources:      []source{fromStopped},
 		checkPlayers: checkRequests,
 	},
+	{
+		name:         "0.7.0",
+		sources:      []source{fromKilled, fromBackup, intoCassandra, fromKeyspace, fromCopy},
+		env:          []string{sharedSessionKey},
+		checkPlayers: checkWithAndWithoutGuestList,
+	},
+	{
+		name:         "0.7.0-cluster",
+		sources:      []source{fromCopy, fromEarlierCopy},
+		passphrase:   "only for this test board",
+		checkPlayers: checkWithAndWithoutGuestList,
+	},
+	{
+		name:         "0.7.0-restored",
+		sources:      []source{fromStopped, overDataDir, exactlyOverDataDir},
+		checkPlayers: checkDefences,
+	},
+	{
+		name:         "0.7.0-held",
+		sources:      []source{fromStopped},
+		checkPlayers: checkRequests,
+	},
 }
 
 // path returns the path of a file or folder of the release.
@@ -168,7 +190,6 @@ var recordedCommands = map[string]string{
 	"room":             "room show",
 	"settings":         "settings get",
 	"settings-history": "settings history",
-	"status":           "status",
 	"verify":           "verify",
 }
 

@@ -10,11 +10,18 @@ import (
 	"github.com/placed-board/placed/client"
 )
 
-// TestPartyOfReleaseContinues: after an upgrade from 0.6.0, a party keeps its ports, title and tiles.
+// TestPartyOfReleaseContinues: after an upgrade, a party keeps its ports, title and tiles.
 // It opens the link of Ada, the first of its two hosts.
 func TestPartyOfReleaseContinues(t *testing.T) {
+	for _, release := range []string{"0.6.0", "0.7.0"} {
+		t.Run(release, func(t *testing.T) { checkPartyContinues(t, "testdata/party-"+release+".zip") })
+	}
+}
+
+// checkPartyContinues starts the party whose folder is in a zip file, and checks its ports, host and board.
+func checkPartyContinues(t *testing.T, zipFile string) {
 	p := newParty(t)
-	unzipDataDir(t, "testdata/party-0.6.0.zip", p.dir)
+	unzipDataDir(t, zipFile, p.dir)
 	wantPorts := partyPorts{Players: 8082, Operators: 8081}
 	if ports, err := p.savedPorts(); err != nil || ports != wantPorts {
 		t.Errorf("the saved ports are %+v, %v, want %+v", ports, err, wantPorts)

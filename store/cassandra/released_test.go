@@ -16,11 +16,13 @@ import (
 // and takes new commits. TestReleasedBoardsOpen in system_test/ serves boards from the same keyspaces.
 func TestReleasedKeyspaceOpens(t *testing.T) {
 	for _, release := range []releasedKeyspace{
+		{version: "0.1.0", placements: 108, users: 6},
 		{version: "0.2.0", placements: 509, users: 6},
 		{version: "0.3.0", placements: 211, users: 7},
 		{version: "0.4.0", placements: 2490, users: 7},
 		{version: "0.5.0", placements: 2418, users: 8},
 		{version: "0.6.0", placements: 38, users: 7},
+		{version: "0.7.0", placements: 38, users: 7},
 	} {
 		t.Run(release.version, release.check)
 	}
