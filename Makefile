@@ -240,8 +240,8 @@ generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, do
 	$(GO) test ./cmd/placed -run '^Test(Ctl|Serve)Reference$$' -update
 
 .PHONY: contract
-contract: ## add what the program offers now to the lists of the released interface; run it for a release
-	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site ./bench -run '^Test(Packages|Released)' -update
+contract: ## update the lists of what the manual promises to programs
+	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site ./bench -run '^TestReleased' -update
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium

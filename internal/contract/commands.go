@@ -8,6 +8,7 @@ import (
 )
 
 // CommandLines returns what can be typed after a command, and the environment variables that stand for flags.
+// It leaves out hidden flags.
 func CommandLines(command *kong.Node) (flags, variables []string) {
 	path := command.FullPath()
 	if command.DefaultCmd != nil {
@@ -28,7 +29,7 @@ func CommandLines(command *kong.Node) (flags, variables []string) {
 			flags = append(flags, line+", optional")
 		}
 	}
-	for _, flag := range slices.Concat(command.AllFlags(false)...) {
+	for _, flag := range slices.Concat(command.AllFlags(true)...) {
 		flags = append(flags, flagLines(path, flag)...)
 		for _, variable := range flag.Envs {
 			variables = append(variables, fmt.Sprintf("%s is %s --%s", variable, path, flag.Name))

@@ -1,7 +1,7 @@
-// Package contract checks that the released interface of placed stays compatible. That is its flags, environment
-// variables, routes, binary protocols, metrics, JSON, and the exported names of the Go packages.
-// The lists in testdata have one line for each promise of the releases up to 0.6.0. A later version may add lines,
-// but every old one must stay true. Only tests import this package. To add the entries of a new release, run:
+// Package contract checks that a program that follows the manual keeps working. It covers flags, environment
+// variables, routes, binary protocols, metrics, JSON, and the Go client. The lists in testdata have one line for each
+// promise, and hold only what the manual of manualCommit shows. Everything else may change.
+// Only tests import this package. To update the lists, run:
 //
 //	make contract
 //
@@ -16,13 +16,13 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "add what is new to the lists of the released interface, and rewrite generated files")
+var update = flag.Bool("update", false, "update the lists of promises, and rewrite generated files")
 
 // Updating reports whether the tests run with -update.
 func Updating() bool { return *update }
 
 // Check compares what the program offers now with a list in testdata. It fails for every line of the list that current lacks.
-// With -update it first adds what is new to the list.
+// With -update it first adds the lines of current, and then drops every line that the manual does not show.
 func Check(t testing.TB, list string, current []string) {
 	t.Helper()
 	text, err := os.ReadFile(list)
@@ -30,7 +30,11 @@ func Check(t testing.TB, list string, current []string) {
 		t.Fatal(err)
 	}
 	if *update {
-		text = []byte(merged(string(text), current))
+		lines, err := onlyShown(list, append(Lines(string(text)), current...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text = []byte(rewritten(string(text), lines))
 		if err := os.WriteFile(list, text, 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -50,15 +54,14 @@ func missing(list string, current []string) []string {
 	return slices.DeleteFunc(Lines(list), func(line string) bool { return slices.Contains(current, line) })
 }
 
-// merged returns the list with what is new in current. It keeps the comments, which come first, and every old line.
-func merged(list string, current []string) string {
+// rewritten returns the comments of a list, followed by lines. It sorts the lines, and drops repeated ones.
+func rewritten(list string, lines []string) string {
 	var comments []string
 	for line := range strings.Lines(list) {
 		if strings.HasPrefix(line, "#") {
 			comments = append(comments, line)
 		}
 	}
-	lines := append(Lines(list), current...)
 	slices.Sort(lines)
 	return strings.Join(comments, "") + strings.Join(slices.Compact(lines), "\n") + "\n"
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
 
+// module is the prefix of this module's import paths.
+const module = "github.com/placed-board/placed/"
+
 // The tables below say which package may import which. Read a row as "the left side may import the right side".
 // Each table begins with its highest layer, and imports only go down. Test files may import anything.
 
