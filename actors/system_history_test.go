@@ -142,7 +142,7 @@ func TestHistoryRefusesInvalidPositions(t *testing.T) {
 		n.wantAccepted(n.place("alice", 1, 1, 5, 5))
 		n.wantAccepted(n.place("bob", 1, 1, 6, 6))
 		at := func(block board.BlockID, version uint64, index uint16) board.HistoryCursor {
-			return board.HistoryCursor{Entry: board.CommitRef{Block: block, Version: version}, Index: index}
+			return board.HistoryCursor{CommitRef: board.CommitRef{Block: block, Version: version}, Index: index}
 		}
 		for _, c := range []board.HistoryCursor{at(0, 9, 0), at(0, 2, 0), at(1, 1, 0), at(9999, 1, 0), at(0, 1<<63, 3)} {
 			if _, _, err := n.TileHistory(n.t.Context(), board.Point{X: 5, Y: 5}, board.HistoryQuery{From: c, Limit: 5}); !errors.Is(err, board.ErrCursor) {

@@ -56,9 +56,6 @@ func (c ChunkID) Block() BlockID {
 	return NewBlockID(c.Col()/chunksPerBlockSide, c.Row()/chunksPerBlockSide)
 }
 
-// Slot is another name for IndexInBlock, kept for compatibility.
-func (c ChunkID) Slot() int { return c.IndexInBlock() }
-
 // IndexInBlock returns the chunk's index in its block, 0..3, row by row.
 func (c ChunkID) IndexInBlock() int {
 	return (c.Row()%chunksPerBlockSide)*chunksPerBlockSide + c.Col()%chunksPerBlockSide

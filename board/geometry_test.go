@@ -24,8 +24,8 @@ func TestGridsAgree(t *testing.T) {
 			t.Fatalf("%v is tile %d of chunk %d, which is %v", p, p.Tile(), c, c.Point(p.Tile()))
 		case c.Block() != b:
 			t.Fatalf("%v lies in block %d, its chunk in block %d", p, b, c.Block())
-		case b.Chunk(c.Slot()) != c || b.Chunks()[c.Slot()] != c:
-			t.Fatalf("slot %d of block %d is not chunk %d", c.Slot(), b, c)
+		case b.Chunk(c.IndexInBlock()) != c || b.Chunks()[c.IndexInBlock()] != c:
+			t.Fatalf("slot %d of block %d is not chunk %d", c.IndexInBlock(), b, c)
 		case NewChunkID(c.Col(), c.Row()) != c || NewBlockID(b.Col(), b.Row()) != b:
 			t.Fatalf("chunk %d or block %d is not made of its column and row", c, b)
 		case !c.Rect().Contains(p) || !b.Rect().Contains(p) || !c.Rect().Contains(c.Origin()) || !b.Rect().Contains(b.Origin()):

@@ -138,15 +138,6 @@ type GroupDecision struct {
 	Founder  UserID // to whom the group is handed over
 }
 
-// GroupRemoval records that the staff has removed a group.
-//
-// Deprecated: GroupDecision records all decisions about groups.
-type GroupRemoval struct {
-	Name    Name
-	By, Why string
-	AtMs    int64 // Unix milliseconds
-}
-
 // ReserveRequest asks for one of some tiles, so that no other follower of the group places it.
 type ReserveRequest struct {
 	Group     GroupID

@@ -28,8 +28,8 @@ type HistoryItem struct {
 // HistoryCursor says where the next page of a history starts. Histories are read from newest to oldest.
 // In a request, the zero value asks for the first page. In a reply, it means that no page follows.
 type HistoryCursor struct {
-	Entry        // the commit to read next
-	Index uint16 // skip that commit's placements with a higher index
+	CommitRef        // the commit to read next
+	Index     uint16 // skip that commit's placements with a higher index
 }
 
 // HistoryQuery selects a page of a history.
@@ -39,12 +39,12 @@ type HistoryQuery struct {
 	WithHidden bool // also the placements that only the staff may see
 }
 
-// NewestIn returns a cursor that starts at the last placement of a commit. The zero Entry gives the zero cursor.
-func NewestIn(e Entry) HistoryCursor {
+// NewestIn returns a cursor that starts at the last placement of a commit. The zero CommitRef gives the zero cursor.
+func NewestIn(e CommitRef) HistoryCursor {
 	if e.Version == 0 {
 		return HistoryCursor{}
 	}
-	return HistoryCursor{Entry: e, Index: math.MaxUint16}
+	return HistoryCursor{CommitRef: e, Index: math.MaxUint16}
 }
 
 // End reports whether the cursor is past the oldest placement.

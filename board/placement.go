@@ -18,8 +18,8 @@ type Placement struct {
 	Ticket          Ticket
 
 	// Histories are linked lists through the journals. These two fields are the links, and are zero at the end of a list.
-	PreviousVersion uint64 // the commit of this block that has the tile's previous placement
-	UserPrevious    Entry  // the commit that has the user's previous placement (KindUser or KindImport)
+	PreviousVersion uint64    // the commit of this block that has the tile's previous placement
+	UserPrevious    CommitRef // the commit that has the user's previous placement (KindUser or KindImport)
 }
 
 // Point returns the placement's tile on the board.
@@ -74,10 +74,7 @@ type Ticket struct {
 }
 
 // CommitRef identifies a commit in a block's journal. The zero value means no commit.
-type CommitRef = Entry
-
-// Entry is the released name of CommitRef. It stays the declared type for compatibility. New code should write CommitRef.
-type Entry struct {
+type CommitRef struct {
 	Block   BlockID
 	Version uint64 // the first commit has version 1
 }

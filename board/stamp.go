@@ -1,12 +1,8 @@
 package board
 
-// Limits of a stamp. A larger one is refused.
-const (
-	// StampTilesMax bounds a stamp's area. Jobs run one at a time, so a huge stamp would delay rollbacks.
-	StampTilesMax = 1_000_000
-	// StampBytesMax bounds the picture's file.
-	StampBytesMax = PictureBytesMax
-)
+// StampTilesMax bounds a stamp's area; a larger stamp is refused. Jobs run one at a time, so a huge stamp would delay
+// rollbacks.
+const StampTilesMax = 1_000_000
 
 // Transparent marks a tile that a stamp leaves as it is.
 const Transparent = -1

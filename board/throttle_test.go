@@ -1,6 +1,7 @@
 package board
 
 import (
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -133,17 +134,20 @@ func TestThrottleAgreesWithAnHourglass(t *testing.T) {
 func TestThrottleOfOneTurnIsACooldown(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var s saver
-		var cooldowns Cooldowns
+		var cooldowns []int64 // of the versions 1, 2, ...
 		for range rapid.IntRange(1, 6).Draw(t, "versions") {
 			cooldownMs := rapid.Int64Range(0, 50).Draw(t, "cooldown")
 			s.nowMs = rapid.Int64Range(0, 200).Draw(t, "changed")
 			s.set(cooldownMs, rapid.IntRange(0, 1).Draw(t, "saved turns"))
-			cooldowns.Add(s.version, cooldownMs)
+			cooldowns = append(cooldowns, cooldownMs)
 		}
 		last := LastTurn{Turn: 1, AtMs: 100, SettingsVersion: rapid.Uint64Range(0, s.version+1).Draw(t, "version")}
 		nowMs := rapid.Int64Range(50, 200).Draw(t, "now")
 		turns, savedMs := s.throttle.Turns(last, nowMs)
-		if want := max(cooldowns.ReadyAtMs(last.AtMs, last.SettingsVersion)-nowMs, 0); turns.WaitMs() != want || savedMs != 0 {
+		// The user waits for the shortest cooldown that has been active since their placement.
+		since := min(max(last.SettingsVersion, 1), s.version)
+		readyAtMs := last.AtMs + slices.Min(cooldowns[since-1:])
+		if want := max(readyAtMs-nowMs, 0); turns.WaitMs() != want || savedMs != 0 {
 			t.Fatalf("got %+v with %d ms saved, want a wait of %d ms", turns, savedMs, want)
 		}
 	})

@@ -9,7 +9,7 @@ import (
 
 // StampRequest describes a picture to put on the board. The node gives each tile the nearest colour, and leaves transparent ones as they are.
 type StampRequest struct {
-	Picture []byte `json:"picture"` // a PNG, JPEG, GIF or WebP file of at most board.StampBytesMax
+	Picture []byte `json:"picture"` // a PNG, JPEG, GIF or WebP file of at most board.PictureBytesMax
 	X       int    `json:"x"`       // of the top left corner
 	Y       int    `json:"y"`
 	Width   int    `json:"width,omitempty"`   // in tiles; 0: one tile per pixel

@@ -10,7 +10,7 @@ import (
 
 // Invitation is an invite as operators see it.
 type Invitation struct {
-	board.Invite
+	board.NameEntry
 	State string `json:"state"`          // open, used, expired or revoked
 	Link  string `json:"link,omitempty"` // set for valid invites. Secret: it signs in as that person
 	Code  string `json:"code,omitempty"` // what a guest can type instead of Link, and as secret. The staff has none

@@ -56,16 +56,16 @@ func (c *chain) readPage(
 	for len(page) < limit && !cursor.End() {
 		// The first cursor comes from the caller, and may be wrong. The others come from the journal.
 		fromCaller := len(page) == 0
-		if cursor.Entry != loaded {
+		if cursor.CommitRef != loaded {
 			var err error
-			commit, err = journal.ReadCommit(ctx, st, cursor.Entry)
+			commit, err = journal.ReadCommit(ctx, st, cursor.CommitRef)
 			if fromCaller && errors.Is(err, store.ErrNotFound) {
 				return nil, cursor, cursorError(cursor)
 			}
 			if err != nil {
 				return nil, cursor, fmt.Errorf("history: %w", err)
 			}
-			loaded = cursor.Entry
+			loaded = cursor.CommitRef
 		}
 		index, ok := c.newestIn(&commit, int(cursor.Index))
 		if !ok && fromCaller {
@@ -78,7 +78,7 @@ func (c *chain) readPage(
 		page = append(page, *p)
 
 		next := board.NewestIn(c.previous(p))
-		if next.Entry == cursor.Entry { // the previous placement is an earlier one of the same commit
+		if next.CommitRef == cursor.CommitRef { // the previous placement is an earlier one of the same commit
 			if index == 0 {
 				return nil, cursor, linkError(cursor, "links to itself")
 			}

@@ -25,7 +25,7 @@ func TestBytesPerPlacement(t *testing.T) {
 		due := (step + 1) * perSecond / ticksPerSecond
 		frame := randomFrame(random, tick, due-placements)
 		placements = due
-		sealed := SealServer(frame)
+		sealed := Prepare(frame)
 		bytesSent += len(sealed)
 		if _, _, err := DecodeFrame(sealed[len(sealed)-len(AppendServer(nil, frame)):], func(s *Section) error {
 			seen += len(s.Tiles)
@@ -34,7 +34,7 @@ func TestBytesPerPlacement(t *testing.T) {
 			t.Fatal(err)
 		}
 		if (step+1)%heartbeatTicks == 0 {
-			bytesSent += len(SealServer(&Heartbeat{
+			bytesSent += len(Prepare(&Heartbeat{
 				Tick: tick, ServerTimeMs: 1_790_000_000_000, Online: 100_000, Hashes: board.Hashes{Tiles: 1, Sequences: 1},
 			}))
 		}

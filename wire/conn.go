@@ -4,10 +4,7 @@ import "encoding/binary"
 
 // Prepared is a message with its websocket header, ready to write to a socket. It is encoded once and shared by all
 // sessions, so it must not be modified. Several may be concatenated to share one write.
-type Prepared = Sealed
-
-// Sealed is the released name of Prepared. It stays the declared type for compatibility. New code should write Prepared.
-type Sealed []byte
+type Prepared []byte
 
 // SealRoom is how many bytes Seal needs in front of a message.
 const SealRoom = 10
@@ -21,25 +18,25 @@ const (
 
 // Seal puts the header of one unmasked, unfragmented binary websocket frame in front of the message at b[SealRoom:] and
 // returns the part of b that goes to the socket.
-func Seal(b []byte) Sealed {
+func Seal(b []byte) Prepared {
 	n := len(b) - SealRoom
 	switch {
 	case n < length16:
 		b[SealRoom-2], b[SealRoom-1] = finalBinaryFrame, byte(n)
-		return Sealed(b[SealRoom-2:])
+		return Prepared(b[SealRoom-2:])
 	case n < 1<<16:
 		b[SealRoom-4], b[SealRoom-3] = finalBinaryFrame, length16
 		binary.BigEndian.PutUint16(b[SealRoom-2:], uint16(n))
-		return Sealed(b[SealRoom-4:])
+		return Prepared(b[SealRoom-4:])
 	default:
 		b[0], b[1] = finalBinaryFrame, length64
 		binary.BigEndian.PutUint64(b[2:], uint64(n))
-		return Sealed(b)
+		return Prepared(b)
 	}
 }
 
 // Me returns a copy of the message if it is a Me. It decodes no other message.
-func (s Sealed) Me() (*Me, bool) {
+func (s Prepared) Me() (*Me, bool) {
 	const header = 2 // bytes, for a message as short as Me
 	if len(s) <= header || s[1] >= length16 || s[header] != typeMe {
 		return nil, false
@@ -50,7 +47,7 @@ func (s Sealed) Me() (*Me, bool) {
 }
 
 // Count returns the number of concatenated messages.
-func (s Sealed) Count() int {
+func (s Prepared) Count() int {
 	count := 0
 	for ; len(s) >= 2; count++ {
 		size := 2 + uint64(s[1])
@@ -82,7 +79,7 @@ type SessionID uint64
 // Conn is the write half of a session's socket. Only the session's subscriber calls it. No method blocks.
 type Conn interface {
 	// Send writes one message, after the buffered tail if there is one.
-	Send(m Sealed) WriteStatus
+	Send(m Prepared) WriteStatus
 	// Flush tries again to write the buffered tail.
 	Flush() WriteStatus
 	// Close ends the connection with a websocket close code and reason. It may be called more than once.

@@ -7,7 +7,7 @@ import (
 )
 
 func TestCountOfConcatenatedMessages(t *testing.T) {
-	var joined Sealed
+	var joined Prepared
 	for i, size := range []int{0, 125, 126, 1<<16 - 1, 1 << 16, 1} {
 		joined = append(joined, Seal(make([]byte, SealRoom+size))...)
 		if got := joined.Count(); got != i+1 {
@@ -32,7 +32,7 @@ func TestSeal(t *testing.T) {
 		}
 	}
 	frame := &Frame{Tick: 7}
-	if got := SealServer(frame); !bytes.Equal(got, raw("8202 82 07")) {
+	if got := Prepare(frame); !bytes.Equal(got, raw("8202 82 07")) {
 		t.Errorf("sealed frame %x", got)
 	}
 }

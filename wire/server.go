@@ -77,9 +77,6 @@ func AppendServer(dst []byte, m ServerMessage) []byte {
 	panic(fmt.Sprintf("wire: AppendServer of %T", m))
 }
 
-// SealServer is another name for Prepare, kept for compatibility.
-func SealServer(m ServerMessage) Sealed { return Prepare(m) }
-
 // Prepare encodes the message and puts its websocket header in front.
 func Prepare(m ServerMessage) Prepared {
 	return Seal(AppendServer(make([]byte, SealRoom, SealRoom+64), m))

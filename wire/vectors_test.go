@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/hex"
+	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -88,14 +89,14 @@ func TestGoldenCooldowns(t *testing.T) {
 		{1, 2, 3, 4, 3, 2, 1, 2},         // up and down
 		{board.CooldownMsMax, 1, 86_399}, // the largest
 	} {
-		var c board.Cooldowns
 		var v cooldownVector
-		for i, ms := range cooldowns {
-			c.Add(uint64(i+1), ms)
+		for _, ms := range cooldowns {
 			v.CooldownsMs = append(v.CooldownsMs, i64(ms))
 		}
-		for version := uint64(1); version <= uint64(len(cooldowns))+1; version++ {
-			v.Placements = append(v.Placements, placementCase{version, i64(at), i64(c.MinSince(version)), i64(c.ReadyAtMs(at, version))})
+		for version := 1; version <= len(cooldowns)+1; version++ {
+			since := min(version, len(cooldowns)) // an unknown version has the newest cooldown
+			shortest := slices.Min(cooldowns[since-1:])
+			v.Placements = append(v.Placements, placementCase{uint64(version), i64(at), i64(shortest), i64(at + shortest)})
 		}
 		list = append(list, v)
 	}

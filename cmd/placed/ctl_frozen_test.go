@@ -38,7 +38,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 				t.Errorf("%s: %+v", cancel[1], r)
 			}
 			now := s.settings("get")
-			if next, ok := now.NextTurn(); !now.Frozen || ok {
+			if next, ok := now.NextOpeningOrClosing(); !now.Frozen || ok {
 				t.Errorf("the board still opens: %+v", next)
 			}
 			for i := range now.Plan { // other planned changes stay

@@ -59,8 +59,8 @@ func Decode(text string, epoch uint64, subject string) (cursor board.HistoryCurs
 		return board.HistoryCursor{}, false
 	}
 	cursor = board.HistoryCursor{
-		Entry: board.CommitRef{Block: board.BlockID(block), Version: commit},
-		Index: uint16(index),
+		CommitRef: board.CommitRef{Block: board.BlockID(block), Version: commit},
+		Index:     uint16(index),
 	}
 	// Encoding it again checks the checksum, and that nothing else is in the token.
 	return cursor, !cursor.End() && Encode(cursor, epoch, subject) == text

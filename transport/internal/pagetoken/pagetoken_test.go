@@ -12,8 +12,8 @@ func TestPageTokens(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		grid := rapid.IntRange(0, board.SideMax/board.BlockSize-1)
 		c := board.HistoryCursor{
-			Entry: board.CommitRef{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
-			Index: rapid.Uint16().Draw(t, "index"),
+			CommitRef: board.CommitRef{Block: board.NewBlockID(grid.Draw(t, "col"), grid.Draw(t, "row")), Version: rapid.Uint64Min(1).Draw(t, "version")},
+			Index:     rapid.Uint16().Draw(t, "index"),
 		}
 		subject := rapid.String().Draw(t, "of")
 		token := Encode(c, 7, subject)

@@ -32,7 +32,7 @@ func (c *stampCommand) Run(ctx context.Context, root *Command, s *terminal.Strea
 		return terminal.Usagef("--at: %w", err)
 	}
 	request := client.StampRequest{X: at.X, Y: at.Y, Width: c.Width, Protect: c.Protect, Why: c.Why}
-	if request.Picture, err = imagefile.Read(c.File, board.StampBytesMax); err != nil {
+	if request.Picture, err = imagefile.Read(c.File, board.PictureBytesMax); err != nil {
 		return err
 	}
 	if c.Yes {
