@@ -9,15 +9,11 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// costIdleMax limits the CPU time of an idle node, as a multiple of that of release 0.2.0.
-// Scripts for release 0.4.0 expect the exit code to describe the idle node.
-const costIdleMax = 0.4
-
 type costCommand struct {
 	binaryFlag
 	resultsFlag
 	loadFlags
-	AgainstPlaced string        `help:"The older placed binary to compare with." placeholder:"FILE" required:""`
+	AgainstPlaced string        `help:"The placed binary to compare with, such as a build from before your change." placeholder:"FILE" required:""`
 	Pairs         int           `help:"Pairs of storms (new, then old), each on a new board." default:"5"`
 	Users         int           `help:"Users who place tiles." default:"2000"`
 	Idle          time.Duration `help:"Time over which the idle nodes are measured. They first rest for half as long." default:"30s"`
@@ -115,6 +111,6 @@ func (c *costCommand) compareIdle(ctx context.Context, report *measure.Report) (
 		table.Add(name, fmt.Sprintf("%.2f", 100*quotient(used[i], c.Idle)))
 	}
 	report.Figures["idleRatio"] = quotient(used[0], used[1])
-	report.AddChecks(measure.AtMost("CPU time of an idle node: new / old", quotient(used[0], used[1]), costIdleMax, "%.2f"))
+	report.AddChecks(measure.Plain("CPU time of an idle node: new / old", quotient(used[0], used[1])))
 	return nil
 }

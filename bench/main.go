@@ -43,7 +43,7 @@ type commands struct {
 	Restart     restartCommand     `cmd:"" group:"developers" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
 	Loss        lossCommand        `cmd:"" group:"developers" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
 	Cluster     clusterCommand     `cmd:"" group:"developers" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
-	Scaling     scalingCommand     `cmd:"" group:"developers" help:"Count the requests to Cassandra for a placement, with one node and with six, and time past boards and names. Needs a running Cassandra."`
+	Scaling     scalingCommand     `cmd:"" group:"developers" help:"Count the requests to Cassandra for a placement, with one node and with six. Needs a running Cassandra."`
 	SlowReaders slowReadersCommand `cmd:"" group:"developers" help:"Measure how much stalled readers delay the others."`
 	Events      eventsCommand      `cmd:"" group:"developers" help:"Measure how soon the event stream reaches many listeners, and how much they delay placements."`
 	Groups      groupsCommand      `cmd:"" group:"developers" help:"Measure how soon edits reach many followers of a group, and how much they and the rankings delay placements."`

@@ -110,7 +110,7 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"memory", "--users=-1"},
 		{"people", "--claim-rate", "0"},
 		{"cassandra", "--concurrencies", "0"},
-		{"scaling", "--parts", "past"},
+		{"scaling", "--nodes", "1"},
 		{"fanout", "--connections", "0"},
 		{"fanout", "--against-placed", "--pairs", "0"},
 		{"board", "--pairs", "0"},
@@ -143,8 +143,6 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"settings", "--changes", "0"},
 		{"people", "--names", "9"},
 		{"people", "--parts", "all"},
-		{"people", "--parts", "embedded"},
-		{"people", "--against-placed", "no-such-file"},
 	} {
 		code, stdout, stderr := bench(t, args...)
 		if code != measure.ExitUsage || strings.Count(strings.TrimSpace(stderr), "\n") != 0 || !strings.HasPrefix(stderr, "bench: ") || stdout != "" {

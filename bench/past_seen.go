@@ -2,7 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"time"
 
 	"github.com/placed-board/placed/bench/measure"
@@ -48,4 +51,37 @@ func (r *pastRun) timeStops(ctx context.Context, rounds int) (time.Duration, err
 	}
 	after, _ := measure.ProcessCPU(r.srv.node.PID())
 	return (after - before) / time.Duration(rounds*seenStops), nil
+}
+
+// errBusy says that a node is still computing an answer.
+var errBusy = errors.New("the node is busy")
+
+// download fetches a past board. A node answers "busy" after five seconds, but goes on computing, so download asks again.
+func download(ctx context.Context, url string) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	for {
+		if err := downloadOnce(ctx, url); !errors.Is(err, errBusy) {
+			return err
+		}
+	}
+}
+
+func downloadOnce(ctx context.Context, url string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode == http.StatusOK {
+		return err
+	}
+	if response.StatusCode == http.StatusServiceUnavailable {
+		return errBusy
+	}
+	return fmt.Errorf("GET %s: %s", url, response.Status)
 }

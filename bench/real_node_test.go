@@ -166,16 +166,11 @@ func TestSettingsReachEverySession(t *testing.T) {
 	}
 }
 
-// TestPeople compares a build with itself. benchReport fails if a claim is refused, or if a restart loses a name.
+// benchReport fails if a claim is refused, or if a restart loses a name.
 func TestPeople(t *testing.T) {
-	placed, err := target.Binary(t.Context(), os.Getenv("BENCH_PLACED"), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	report, stdout, _ := benchReport(t, "people", "--placed", placed, "--against-placed", placed, "--names", "105", "--connections", "4",
+	report, stdout, _ := benchReport(t, "people", "--names", "105", "--connections", "4",
 		"--repeats", "1", "--idle", "0s", "--pairs", "1", "--warmup", "0s", "--duration", "300ms", "--claim-rate", "50")
-	wantFigures(t, report, "lastClaimsRatio", "namesReadyRatio", "namesResidentRatio", "claimsEmbeddedRatio")
-	wantFigures(t, report, "claimsStormRatio")
+	wantFigures(t, report, "lastClaimsRatio", "namesReadyRatio", "namesResidentRatio", "claimsStormRatio")
 	if _, ok := report.Figures["claimsInStormPerSecond"]; !ok { // on a busy machine, so short a run may reach 0
 		t.Error("the report lacks claimsInStormPerSecond")
 	}
@@ -184,9 +179,6 @@ func TestPeople(t *testing.T) {
 	}
 	if got := report.Figures["names"]; got != 105 {
 		t.Errorf("got %v names, want 105", got)
-	}
-	if !regexp.MustCompile(`SKIPPED.*--cassandra-hosts`).MatchString(stdout) {
-		t.Error("the output does not say how to get the figure for Cassandra")
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"slices"
@@ -27,7 +26,6 @@ const (
 
 const (
 	scalingSide   = 2000
-	pastBoards    = 5   // that each binary serves after its first one; the median counts
 	placersMax    = 256 // players who are signing in or placing at once
 	placeAttempts = 20  // of one placement; then the run fails
 )
@@ -37,30 +35,19 @@ type scalingCommand struct {
 	binaryFlag
 	CassandraHosts []string      `help:"Running Cassandra nodes, as host or host:port." default:"127.0.0.1"`
 	Keyspace       string        `help:"Prefix of the keyspaces. Each board leaves a new one behind." default:"placed_bench"`
-	Parts          []string      `help:"What to measure, of ${enum}." enum:"requests,past,names" default:"requests,past,names"`
-	AgainstPlaced  string        `help:"Parts past and names: a binary of release 0.3.0, to compare with." placeholder:"FILE"`
-	Nodes          int           `help:"Part requests: size of the cluster to compare with a single node." default:"6"`
-	Rate           float64       `help:"Part requests: new players per second." default:"333"`
-	Duration       time.Duration `help:"Part requests: measured time. Nodes do some of their work once a minute." default:"90s"`
-	Placements     int64         `help:"Part past: placements in the board's history." default:"1600000"`
+	Nodes          int           `help:"Size of the cluster to compare with a single node." default:"6"`
+	Rate           float64       `help:"New players per second." default:"333"`
+	Duration       time.Duration `help:"Measured time. Nodes do some of their work once a minute." default:"90s"`
 }
 
 func (c *scalingCommand) Run(ctx context.Context, out *output) error {
-	if c.Nodes < 2 || c.Rate*c.Duration.Seconds() < 1 || c.Placements < fill.PlayersMin {
-		return usageError(fmt.Errorf("use at least 2 nodes, %d placements, and a rate and duration above 0", fill.PlayersMin))
-	}
-	if c.AgainstPlaced == "" && !slices.Equal(c.Parts, []string{"requests"}) {
-		return usageError(errors.New("the parts past and names need --against-placed FILE (a binary of release 0.3.0)"))
+	if c.Nodes < 2 || c.Rate*c.Duration.Seconds() < 1 {
+		return usageError(errors.New("use at least 2 nodes, and a rate and duration above 0"))
 	}
 	out.results = c.Results
 	report := out.start()
-	parts := map[string]func(context.Context, *measure.Report, *output) error{
-		"requests": c.compareRequests, "past": c.comparePast, "names": c.compareNames,
-	}
-	for _, part := range c.Parts {
-		if err := parts[part](ctx, report, out); err != nil {
-			return fmt.Errorf("part %s: %w", part, err)
-		}
+	if err := c.compareRequests(ctx, report, out); err != nil {
+		return err
 	}
 	return out.finish(report)
 }
@@ -161,94 +148,4 @@ func (c *scalingCommand) welcome(ctx context.Context, srv *server, first, count 
 		})
 	}
 	return players.Wait()
-}
-
-// comparePast paints a board, and lets each binary serve its past.
-func (c *scalingCommand) comparePast(ctx context.Context, report *measure.Report, out *output) error {
-	flags := c.board(1)
-	flags.Placed = c.AgainstPlaced // the new binary can serve the old one's board
-	srv, err := flags.open(ctx)
-	if err != nil {
-		return err
-	}
-	history := fill.NewHistory(fill.Size{
-		Side: scalingSide, Colours: len(srv.settings.Palette), Players: max(fill.PlayersMin, int(c.Placements*players2022/placements2022)),
-		Placements: c.Placements, EndMs: time.Now().UnixMilli(),
-	})
-	location := fill.Location{Hosts: c.CassandraHosts, Keyspace: flags.Keyspace}
-	err = errors.Join(srv.close(), location.Paint(ctx, history, "", func(step string) { out.logf("painting the board: %s", step) }))
-	table := report.AddTable("past boards, each at another time", []string{"binary", "first ms", "then: median ms", "requests"})
-	var took [2]float64
-	for i, binary := range []string{c.Placed, c.AgainstPlaced} {
-		if flags.Placed = binary; err == nil {
-			took[i], err = timePast(ctx, flags, history, [...]string{"new", "old"}[i], table)
-		}
-	}
-	report.Figures["pastTimeRatio"] = took[0] / took[1]
-	report.AddChecks(measure.Plain("time of a past board: new / old", took[0]/took[1]))
-	return err
-}
-
-// timePast starts a node, and returns the median time in which it serves a past board that nobody has asked for yet.
-func timePast(ctx context.Context, flags targetFlags, history *fill.History, label string, table *measure.Table) (_ float64, err error) {
-	srv, err := flags.open(ctx)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, srv.close()) }()
-	config, err := srv.api.Config(ctx)
-	var times, requests []float64
-	for n := int64(1); n <= 1+pastBoards && err == nil; n++ {
-		atMs := history.AtMs(history.Placements*n/(2+pastBoards)) / 1000 * 1000
-		begin, count := time.Now(), 0
-		_, count, err = countRequests(ctx, srv, func() error {
-			return download(ctx, fmt.Sprintf("%s/api/v1/past/%s/board?at_ms=%d", srv.url, config.Epoch, atMs))
-		})
-		times, requests = append(times, float64(time.Since(begin).Milliseconds())), append(requests, float64(count))
-	}
-	if err != nil {
-		return 0, err
-	}
-	table.Add(label, times[0], measure.Median(times[1:]), measure.Median(requests[1:]))
-	return measure.Median(times[1:]), nil
-}
-
-// errBusy says that a node is still computing an answer.
-var errBusy = errors.New("the node is busy")
-
-// download fetches a past board. A node answers "busy" after five seconds, but goes on computing, so download asks again.
-func download(ctx context.Context, url string) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
-	defer cancel()
-	for {
-		if err := downloadOnce(ctx, url); !errors.Is(err, errBusy) {
-			return err
-		}
-	}
-}
-
-func downloadOnce(ctx context.Context, url string) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode == http.StatusOK {
-		return err
-	}
-	if response.StatusCode == http.StatusServiceUnavailable {
-		return errBusy
-	}
-	return fmt.Errorf("GET %s: %s", url, response.Status)
-}
-
-func (c *scalingCommand) compareNames(ctx context.Context, report *measure.Report, out *output) error {
-	people := peopleCommand{binaryFlag: c.binaryFlag, AgainstPlaced: c.AgainstPlaced, Connections: 64, Pairs: 3}
-	people.Warmup, people.Duration = 3*time.Second, 5*time.Second
-	board := func() targetFlags { return c.board(claimsNodes) }
-	return people.compare(ctx, comparison{"three nodes on Cassandra", "claimsRatio", board}, report, out)
 }

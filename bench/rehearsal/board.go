@@ -150,7 +150,7 @@ func (r *run) keepBoard(ctx context.Context, painted *paintedBoard) error {
 	return os.WriteFile(filepath.Join(r.BoardDir, paintedFile), description, 0o600)
 }
 
-// countRankings runs the node until it has counted the rankings and saved them. It gives up on a release that saves none.
+// countRankings runs the node until it has counted the rankings and saved them.
 func (r *run) countRankings(ctx context.Context) error {
 	const countTimeMax, saveTimeMax = time.Hour, time.Minute
 	r.Logf("painting the board: the rankings")

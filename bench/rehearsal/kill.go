@@ -27,7 +27,7 @@ func (r *run) chooseVictim(ctx context.Context) (err error) {
 }
 
 // jobsNode returns the node whose death costs the most, because it runs the jobs, the rankings and the event stream.
-// Releases up to 0.5.0 do not say which that is, so it returns their first node.
+// If no node says that it does, jobsNode returns the first node.
 func (r *run) jobsNode(ctx context.Context) *target.Node {
 	for _, node := range r.node.Nodes() {
 		admin, err := node.Admin()

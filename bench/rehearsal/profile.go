@@ -24,15 +24,15 @@ const profileLength = 10 * time.Second
 // cost is a kind of work. Its patterns are regular expressions for the names of the functions that do it.
 type cost struct {
 	name string
-	// current has one pattern for each package, type or function of this source tree. A test checks that each exists.
-	current []string
-	// others has the patterns for libraries, and for release 0.4.0, so that two releases can be compared.
-	others []string
+	// own has one pattern for each package, type or function of this source tree. A test checks that each exists.
+	own []string
+	// libraries has the patterns for code outside this source tree.
+	libraries []string
 }
 
 // functions returns an expression that matches all functions of a cost.
 func (c cost) functions() *regexp.Regexp {
-	patterns := slices.Concat(c.current, c.others)
+	patterns := slices.Concat(c.own, c.libraries)
 	return regexp.MustCompile(strings.Join(patterns, "|"))
 }
 
@@ -40,76 +40,70 @@ func (c cost) functions() *regexp.Regexp {
 // A sample belongs to the first row that matches a function of its stack.
 var costs = []cost{
 	{
-		name:    "the film",
-		current: []string{`placed/archive\.`, `transfer\.exporter`},
+		name: "the film",
+		own:  []string{`placed/archive\.`, `transfer\.exporter`},
 	},
 	{
-		name:    "the slider",
-		current: []string{`pastboard\.`, `history/past\.`, `transport/past\.`, `CompressIfSmaller`},
-		others:  []string{`history\.\(\*(Past|timeline)\)`, `PastBoard`, `compressIfSmaller`},
+		name: "the slider",
+		own:  []string{`pastboard\.`, `history/past\.`, `transport/past\.`, `CompressIfSmaller`},
 	},
 	{
-		name:    "rankings",
-		current: []string{`history/ranking[./]`, `Rankings`, `OwnRanks`},
-		others:  []string{`history\.\(\*(Ranker|tally)\)`},
+		name: "rankings",
+		own:  []string{`history/ranking[./]`, `Rankings`, `OwnRanks`},
 	},
 	{
 		name: "the moderator",
-		current: []string{
+		own: []string{
 			`placed/moderation\.`, `transport/admin[./]`, `history/jobplan\.\(\*Rollback\)`, `history/painters\.`,
+			`history\.AffectedBy`, `history\.CountChanged`,
 		},
-		others: []string{`history\.(\(\*Rollback\)|Painters|CountChanged|AffectedBy|scopeOf)`},
 	},
 	{
-		name:    "the event stream",
-		current: []string{`transport/stream\.`, `history/stream\.\(\*Follower\)`, `history/stream\.Reader`},
-		others:  []string{`history\.(\(\*Follower\)|Stream)`},
+		name: "the event stream",
+		own:  []string{`transport/stream\.`, `history/stream\.\(\*Follower\)`, `history/stream\.Reader`},
 	},
 	{
-		name:    "groups",
-		current: []string{`transport/groups\.`, `people/groups\.`},
+		name: "groups",
+		own:  []string{`transport/groups\.`, `people/groups\.`},
 	},
 	{
-		name:    "cards",
-		current: []string{`\.GetTile$`},
-		others:  []string{`\.getTile$`},
+		name: "cards",
+		own:  []string{`\.GetTile$`},
 	},
 	{
-		name:    "newcomers' names and networks",
-		current: []string{`PostLogin`, `postAnonymous`, `people/networks\.`},
-		others:  []string{`postLogin`},
+		name: "newcomers' names and networks",
+		own:  []string{`PostLogin`, `postAnonymous`, `people/networks\.`},
 	},
 	{
 		name: "viewers",
-		current: []string{
+		own: []string{
 			`feedActor`, `Subscriber\)\.onTick`, `Subscriber\)\.addToBacklog`, `Subscriber\)\.writeBacklog`,
 		},
 	},
 	{
-		name:    "placements",
-		current: []string{`placed/actors`, `transport/ws\.`, `transport/placing\.`, `transport/auth\.`},
-		others:  []string{`postPlacement`, `serveWS`},
+		name: "placements",
+		own:  []string{`placed/actors`, `transport/ws\.`, `transport/placing\.`, `transport/auth\.`},
 	},
 	{
-		name:    "messages between nodes",
-		current: []string{`placed/cluster\.`},
-		others:  []string{`grpc`, `memberlist`, `protoactor-go/remote`},
+		name:      "messages between nodes",
+		own:       []string{`placed/cluster\.`},
+		libraries: []string{`grpc`, `memberlist`, `protoactor-go/remote`},
 	},
 	{
-		name:   "HTTP itself",
-		others: []string{`^net/http\.`},
+		name:      "HTTP itself",
+		libraries: []string{`^net/http\.`},
 	},
 	{
-		name:   "the store's writes",
-		others: []string{`pebble`, `gocql`},
+		name:      "the store's writes",
+		libraries: []string{`pebble`, `gocql`},
 	},
 	{
-		name:   "the garbage collector",
-		others: []string{`^runtime\.(gcBgMarkWorker|bgsweep|bgscavenge)`},
+		name:      "the garbage collector",
+		libraries: []string{`^runtime\.(gcBgMarkWorker|bgsweep|bgscavenge)`},
 	},
 	{
-		name:   "Go's scheduler, and the rest",
-		others: []string{``},
+		name:      "Go's scheduler, and the rest",
+		libraries: []string{``},
 	},
 }
 

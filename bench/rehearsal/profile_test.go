@@ -57,7 +57,7 @@ func TestProcessorTimeCountsForItsCause(t *testing.T) {
 func TestCostsNameFunctionsThatExist(t *testing.T) {
 	names := nodeFunctions(t)
 	for _, c := range costs {
-		for _, pattern := range c.current {
+		for _, pattern := range c.own {
 			if !slices.ContainsFunc(names, regexp.MustCompile(pattern).MatchString) {
 				t.Errorf("%s: no function matches %s. Update the pattern in profile.go", c.name, pattern)
 			}

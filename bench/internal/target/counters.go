@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-var errNoCounter = errors.New("the node's metrics lack the counter")
+// cassandraMetric counts a node's requests to Cassandra, by purpose and operation.
+const cassandraMetric = "placed_cassandra_requests_by_purpose_total"
 
 // Requests returns how many HTTP requests the node has received on its public listener, by route.
 func (n *Node) Requests(ctx context.Context) (map[string]int, error) {
@@ -24,21 +25,12 @@ func (n *Node) Views(ctx context.Context) (int, error) {
 
 // CassandraRequests returns how many requests the node has sent to Cassandra, by operation.
 func (n *Node) CassandraRequests(ctx context.Context) (map[string]int, error) {
-	return n.cassandraCounters(ctx, "op")
+	return n.counters(ctx, cassandraMetric, "op")
 }
 
 // CassandraPurposes is like CassandraRequests, with keys such as "rankings: journal".
-// Releases up to 0.5.0 count no purposes, so their keys have only the operation.
 func (n *Node) CassandraPurposes(ctx context.Context) (map[string]int, error) {
-	return n.cassandraCounters(ctx, "purpose", "op")
-}
-
-func (n *Node) cassandraCounters(ctx context.Context, labels ...string) (map[string]int, error) {
-	counts, err := n.counters(ctx, "placed_cassandra_requests_by_purpose_total", labels...)
-	if errors.Is(err, errNoCounter) {
-		return n.counters(ctx, "placed_cassandra_requests_total", "op")
-	}
-	return counts, err
+	return n.counters(ctx, cassandraMetric, "purpose", "op")
 }
 
 // counters sums the series of a metric by some labels. A key has their values, separated by colons.
@@ -64,7 +56,7 @@ func (n *Node) counters(ctx context.Context, metric string, labels ...string) (m
 		}
 	}
 	if len(sums) == 0 {
-		return nil, fmt.Errorf("%w %s", errNoCounter, metric)
+		return nil, fmt.Errorf("the node's metrics lack the counter %s", metric)
 	}
 	return sums, nil
 }

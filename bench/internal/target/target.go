@@ -169,9 +169,6 @@ func (n *Node) Start(ctx context.Context) error {
 	// A token in the environment is meant for the node of --admin. If this node inherited it, it would write no token file.
 	n.cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PLACED_ADMIN_TOKEN=") })
 	n.cmd.Env = append(n.cmd.Env, fmt.Sprintf("PLACED_SESSION_KEY=%x", SessionKey()))
-	if mib := n.options.MemoryMiB; mib > 0 { // older releases ignore the variable, but would refuse the flag
-		n.cmd.Env = append(n.cmd.Env, fmt.Sprintf("PLACED_MEMORY_LIMIT=%dMiB", mib))
-	}
 	start := time.Now()
 	if err := n.startProcess(); err != nil {
 		return err
@@ -246,6 +243,9 @@ func (n *Node) arguments() []string {
 	}
 	if o.Width > 0 && o.Height > 0 {
 		args = append(args, fmt.Sprintf("--width=%d", o.Width), fmt.Sprintf("--height=%d", o.Height))
+	}
+	if o.MemoryMiB > 0 {
+		args = append(args, fmt.Sprintf("--memory-limit=%dMiB", o.MemoryMiB))
 	}
 	return slices.Concat(args, n.clusterFlags, o.Flags)
 }
