@@ -6,7 +6,7 @@ import "fmt"
 type Ban struct {
 	User    UserID `json:"user"`
 	UntilMs int64  `json:"until_ms"`         // Unix milliseconds; 0: lifted; BannedForever: permanent
-	By      UserID `json:"by"`               // "" for bans made by older versions
+	By      UserID `json:"by"`               // "" if the stored ban does not say
 	Why     string `json:"why"`              // the moderators' own note
 	Reason  string `json:"reason,omitempty"` // what the banned user reads
 	AtMs    int64  `json:"at_ms"`

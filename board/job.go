@@ -22,7 +22,7 @@ type Job struct {
 	Done    bool   `json:"done"`
 	// EndsEvent is the number of the event that this clear ends, if any. Nothing can undo such a job.
 	EndsEvent int `json:"ends_event,omitempty"`
-	// Users lists whose placements a rollback reverts, at most JobUsersMax. An older node ignores this field, and reverts only those of User.
+	// Users lists whose placements a rollback reverts, at most JobUsersMax. A stored job may have only User.
 	Users UserList `json:"users,omitempty"`
 	// UntilMs ends the period of a rollback: it keeps placements after this time. 0 means AtMs.
 	UntilMs int64 `json:"until_ms,omitempty"`

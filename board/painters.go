@@ -18,7 +18,7 @@ type Painters struct {
 	Examined int `json:"examined"`
 	// Groups are the largest groups, largest first. Only the first page of a list without a search has them.
 	Groups []PainterGroup `json:"groups,omitzero"`
-	// Narrowed confirms that the node has applied the query's colour and joining times. Older nodes ignore them.
+	// Narrowed confirms that the node has applied the query's colour and joining times.
 	Narrowed bool `json:"narrowed,omitempty"`
 }
 

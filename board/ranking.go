@@ -45,7 +45,7 @@ type RankedPlayer struct {
 	User        UserID `json:"user"`
 	DisplayName Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
 	Score
-	Placed int `json:"placed,omitempty"` // all placements in the list's period; 0 from a node of 0.5.0 or older
+	Placed int `json:"placed,omitempty"` // all placements in the list's period
 }
 
 // RankedGroup is a group in a top list. Its tiles are those of its followers: the current ones, or those at the closing.

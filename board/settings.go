@@ -25,7 +25,7 @@ type State string
 
 // The states of a board.
 const (
-	StateLoaded  State = "open"    // the data is complete. Despite its released value, this does not mean that people may place; see Settings.Frozen
+	StateLoaded  State = "open"    // the data is complete. Despite its value, this does not mean that people may place; see Settings.Frozen
 	StateLoading State = "loading" // an import or restore is filling the board; no shard or region starts
 )
 

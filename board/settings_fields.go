@@ -23,7 +23,7 @@ type SettingField struct {
 	Role    Role   // who may change it, besides operators. With RoleNone, only operators may
 	Private bool   // Settings.Public leaves it out
 	// KeepIfOmitted keeps the value when a request replaces all settings and leaves this one out. Set it for every new setting,
-	// because older programs do not know it.
+	// because a program that follows the manual may not know it.
 	KeepIfOmitted bool
 
 	// The rest is only for plain settings.

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -10,8 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// FindPainters is like Painters, with an end time, search, a network filter and paging. Nodes of 0.1.0 and 0.2.0 ignore these.
-// It fails if the query has a colour or a joining time, and the node is too old to apply them.
+// FindPainters is like Painters, with all the filters of a query, and with paging.
 func (a *Admin) FindPainters(ctx context.Context, q board.PaintersQuery) (board.Painters, error) {
 	values := url.Values{"rect": {fmt.Sprintf("%d,%d,%d,%d", q.Rect.X, q.Rect.Y, q.Rect.Width, q.Rect.Height)}}
 	if q.Colour != nil {
@@ -30,9 +28,5 @@ func (a *Admin) FindPainters(ctx context.Context, q board.PaintersQuery) (board.
 			values.Set(name, text)
 		}
 	}
-	found, err := adminCall[board.Painters](ctx, a, http.MethodGet, "/admin/v1/painters?"+values.Encode(), nil)
-	if err == nil && q.Narrows() && !found.Narrowed {
-		return board.Painters{}, errors.New("this node cannot select painters by colour or joining time. Upgrade it first")
-	}
-	return found, err
+	return adminCall[board.Painters](ctx, a, http.MethodGet, "/admin/v1/painters?"+values.Encode(), nil)
 }

@@ -133,7 +133,7 @@ func TestAdmin(t *testing.T) {
 	check("clear", job.ID == "j1" && last().body == `{"rect":{"x":1,"y":2,"width":3,"height":4},"by":"ada","why":"rude"}`, err, job)
 	_, err = admin.PlanClear(ctx, board.Rect{X: 1, Y: 2, Width: 3, Height: 4})
 	check("plan a clear", last().body == `{"rect":{"x":1,"y":2,"width":3,"height":4},"dry_run":true,"by":"ada"}`, err, nil)
-	_, err = admin.Rollback(ctx, RollbackRequest{User: "eve", SinceMs: 7}) // the form that older nodes accept
+	_, err = admin.Rollback(ctx, RollbackRequest{User: "eve", SinceMs: 7})
 	check("roll back", last().body == `{"user":"eve","since_ms":7,"why":"","dry_run":false,"by":"ada"}`, err, nil)
 	_, err = admin.Rollback(ctx, RollbackRequest{Users: board.NewUserList("eve", "bob"), SinceMs: 7})
 	check("roll several back", last().body == `{"since_ms":7,"why":"","users":["eve","bob"],"dry_run":false,"by":"ada"}`, err, nil)

@@ -29,13 +29,6 @@ func (t *turnState) set(turn uint64, waitMs int64, now time.Time) {
 	t.known, t.turn, t.readyAt = true, turn, now.Add(time.Duration(waitMs)*time.Millisecond)
 }
 
-// me updates the turn from the user's status. Nodes of 0.4.0 and older may send one that a placement has overtaken.
-func (t *turnState) me(m *wire.Me, now time.Time) {
-	if m.Turn >= t.turn || !t.known {
-		t.set(m.Turn, m.WaitMs, now)
-	}
-}
-
 // placed updates the turn from a placement's outcome.
 func (t *turnState) placed(o *board.PlaceOutcome, now time.Time) {
 	if o.NextTurn == 0 {
@@ -260,7 +253,7 @@ func (s *Session) receivePlaced(m *wire.Placed) {
 
 func (s *Session) receiveMe(m *wire.Me) {
 	s.mu.Lock()
-	s.turn.me(m, time.Now())
+	s.turn.set(m.Turn, m.WaitMs, time.Now())
 	s.wakeWaiters()
 	s.mu.Unlock()
 	if f := s.options.Hooks.OnMe; f != nil {

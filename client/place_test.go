@@ -363,21 +363,3 @@ func TestTurnState(t *testing.T) {
 		}
 	}
 }
-
-func TestOlderStatusDoesNotTakeTheTurnBack(t *testing.T) {
-	now := time.Now()
-	s := turnState{known: true, turn: 5, readyAt: now.Add(9 * time.Second)}
-	s.me(&wire.Me{Turn: 4}, now)
-	if s.turn != 5 || s.readyAt.Sub(now) != 9*time.Second {
-		t.Errorf("after an older status: turn %d in %s", s.turn, s.readyAt.Sub(now))
-	}
-	s.me(&wire.Me{Turn: 5}, now)
-	if !s.readyAt.Equal(now) {
-		t.Errorf("a shorter cooldown leaves a wait of %s", s.readyAt.Sub(now))
-	}
-	s.hello(&wire.Hello{}, now) // the board may have been restored
-	s.me(&wire.Me{Turn: 2}, now)
-	if s.turn != 2 {
-		t.Errorf("a new connection has turn %d, want 2", s.turn)
-	}
-}

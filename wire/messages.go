@@ -183,7 +183,7 @@ type Notice struct {
 type Move struct{ WithinMs int64 }
 
 // Groups names the newest versions of the group that the user follows, and of the pinned group.
-// A node sends it only to sessions that have asked for it, because older clients reject unknown messages.
+// A node sends it only to sessions that have asked for it, because a client may reject unknown messages.
 type Groups struct{ Followed, Pinned board.GroupVersion }
 
 func (*Hello) serverMessage()           {}

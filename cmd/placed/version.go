@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
-// versionFile holds the number of a release, such as 0.3.0. Between releases, it holds the next number with "-dev".
+// versionFile holds the number of a release, such as 1.2.0. Between releases, it holds the next number with "-dev".
 //
 //go:embed VERSION
 var versionFile string
@@ -26,7 +26,7 @@ var (
 	pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
 )
 
-// version returns the version of the program as Go writes versions, such as v0.3.0. The packages take their names from it.
+// version returns the version of the program as Go writes versions, such as v1.2.0. The packages take their names from it.
 func version() string { return "v" + strings.TrimSpace(versionFile) }
 
 // commit returns the commit that the program was built from, such as 0123456789ab, or "" if the build does not know it.

@@ -52,7 +52,7 @@ type clipMark struct {
 
 // newClip returns a clip that starts from a checkpoint, and has no placements yet.
 func newClip(start *store.Checkpoint) clip {
-	//lint:ignore SA1019 The files of past boards hold S2, and 0.4.0 reads them too.
+	//lint:ignore SA1019 The stored files of past boards hold S2.
 	compressed := s2.Encode(nil, start.AppendTo(nil))
 	length := binary.LittleEndian.AppendUint32(nil, uint32(len(compressed)))
 	return clip{bytes: append(length, compressed...)}

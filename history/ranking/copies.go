@@ -128,7 +128,7 @@ func (c *copies) follow(ctx context.Context) {
 		return
 	}
 	offer, err := c.peers.Offer(ctx, address)
-	if err != nil { // the node is down or runs an older release. The status reports both
+	if err != nil { // the node is down, which the status reports
 		return
 	}
 	// A jobs node that has just started may still have an old file, which must not replace a newer one.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -63,11 +62,7 @@ type banList struct {
 func (c *banList) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
 	now := time.Now().UnixMilli()
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.Ban, error) {
-		bans, err := a.SearchBans(ctx, client.BanQuery{Text: c.Search, Active: !c.All, Offset: c.Offset})
-		if !c.All { // older nodes ignore Active
-			bans = slices.DeleteFunc(bans, func(b board.Ban) bool { return b.UntilMs <= now })
-		}
-		return bans, err
+		return a.SearchBans(ctx, client.BanQuery{Text: c.Search, Active: !c.All, Offset: c.Offset})
 	}, func(w *tabwriter.Writer, bans []board.Ban) {
 		fmt.Fprintln(w, "USER\tBANNED\tAT\tBY\tREASON\tWHY")
 		for _, b := range bans {

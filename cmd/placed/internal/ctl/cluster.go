@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -34,13 +33,12 @@ func printCluster(w *tabwriter.Writer, r board.ClusterReport) {
 		if name == r.Node {
 			name += " *"
 		}
-		version := cmp.Or(m.Version, "unknown") // an older node has answered
 		if !m.Heard {
-			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\t\t\t\t\t\t\t\t%s\n", name, nodeState(&m, r.Faults), m.Shards, version)
+			fmt.Fprintf(w, "%s\t%s, no status yet\t%d\t\t\t\t\t\t\t\t%s\n", name, nodeState(&m, r.Faults), m.Shards, m.Version)
 			continue
 		}
 		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\t%+d ms\t%s\n",
-			name, nodeState(&m, r.Faults), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs, version)
+			name, nodeState(&m, r.Faults), m.Shards, m.Regions, m.Blocks, m.Sessions, m.Online, m.Users, m.SettingsVersion, m.SkewMs, m.Version)
 	}
 	fmt.Fprintf(w, "* the node that answered; this is its view\n")
 	if r.JobsNode != "" {

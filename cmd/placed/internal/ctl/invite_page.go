@@ -49,7 +49,7 @@ small { display: block; font-size: 8pt; overflow-wrap: anywhere; }
 func writeInvitePage(w io.Writer, title string, logo []byte, invites []client.Invitation) error {
 	type card struct {
 		Name, Link, Address string
-		Code                string // "" for a name that a player has chosen, and from an older node
+		Code                string // "" for a name that a player has chosen
 		QR                  template.HTML
 	}
 	cards := make([]card, 0, len(invites))

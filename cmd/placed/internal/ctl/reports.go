@@ -55,9 +55,9 @@ func printReports(w *tabwriter.Writer, reports []board.Report) {
 const reportersShownMax = 3
 
 func reportersText(r *board.Report) string {
-	names := []string{string(r.Reporter)} // older nodes send only this one
+	var names []string
 	for i, user := range r.Reporters.Users() {
-		if i > 0 && i < reportersShownMax {
+		if i < reportersShownMax {
 			names = append(names, string(user))
 		}
 	}

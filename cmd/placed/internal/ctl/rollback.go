@@ -101,11 +101,7 @@ func (c *rollbackCommand) request(now time.Time) (client.RollbackRequest, error)
 		}
 		users[i] = board.UserID(user)
 	}
-	if len(users) == 1 { // older nodes know only this field
-		r.User = users[0]
-	} else {
-		r.Users = board.NewUserList(users...)
-	}
+	r.Users = board.NewUserList(users...)
 	var err error
 	r.SinceMs, r.UntilMs, err = parsePeriod(c.Since, c.Until, now)
 	return r, err

@@ -23,9 +23,9 @@ type patchFlags struct {
 	Title        *string        `env:"-" help:"The event's name, for the page, link previews and printed cards; empty to remove it."`
 	Width        *int           `env:"-" help:"Width in tiles."`
 	Height       *int           `env:"-" help:"Height in tiles."`
-	OpenArea     *string        `env:"-" placeholder:"X,Y,WIDTH,HEIGHT" help:"The part of the board that is shown and can be painted, or 'all'. After its first use, older releases cannot open the board."`
+	OpenArea     *string        `env:"-" placeholder:"X,Y,WIDTH,HEIGHT" help:"The part of the board that is shown and can be painted, or 'all'."`
 	Cooldown     *time.Duration `env:"-" help:"Wait between a user's placements, such as 5m."`
-	SavedTurns   *int           `env:"-" setting:"saved_turns" help:"How many unused turns a user can collect, 1 to 100. After a value above 1, older releases cannot open the board."`
+	SavedTurns   *int           `env:"-" setting:"saved_turns" help:"How many unused turns a user can collect, 1 to 100."`
 	RegionSize   *int           `env:"-" help:"Side length of a region in tiles, a multiple of 100."`
 	Frozen       *bool          `env:"-" xor:"frozen,until" help:"Close the board: refuse placements. To only interrupt the event, use --paused."`
 	Paused       *bool          `env:"-" xor:"frozen,until" help:"Refuse placements. Players see that the board is paused."`
