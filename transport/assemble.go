@@ -32,7 +32,7 @@ func (s *Server) assemble() error {
 	if err := s.assemblePages(); err != nil {
 		return fmt.Errorf("transport: page: %w", err)
 	}
-	if err := s.assembleLegacy(); err != nil {
+	if err := s.assembleAPI2017(); err != nil {
 		return fmt.Errorf("transport: 2017 API: %w", err)
 	}
 	s.assemblePlaying()

@@ -116,14 +116,14 @@ func (s *Server) assemblePages() (err error) {
 	return nil
 }
 
-// assembleLegacy builds the 2017 API, if the server has it.
-func (s *Server) assembleLegacy() (err error) {
+// assembleAPI2017 builds the 2017 API, if the server has it.
+func (s *Server) assembleAPI2017() (err error) {
 	cfg, deps := &s.cfg, &s.deps
-	s.legacy = &legacy2017{authMode: cfg.Auth, problems: s.problems}
-	if deps.LegacyAPI == nil {
+	s.clients2017 = &clients2017{authMode: cfg.Auth, problems: s.problems}
+	if deps.API2017 == nil {
 		return nil
 	}
-	s.legacy.api, err = deps.LegacyAPI(&LegacyHost{
+	s.clients2017.api, err = deps.API2017(&Host2017{
 		auth:       s.auth,
 		access:     s.access,
 		adminToken: s.adminToken,
@@ -133,7 +133,7 @@ func (s *Server) assembleLegacy() (err error) {
 		urls:       s.urls,
 		origins:    cfg.AllowedOrigins,
 		health:     s.health,
-		writeError: s.legacy.writeError,
+		writeError: s.clients2017.writeError,
 	})
 	return err
 }
@@ -146,8 +146,8 @@ func (s *Server) assemblePlaying() {
 		Problems:     s.problems,
 		Settings:     deps.Board.Settings,
 		PlayerStatus: deps.Placer.PlayerStatus,
-		Legacy:       s.legacy.api,
-		FailLegacy:   s.legacy.writeError,
+		API2017:      s.clients2017.api,
+		Fail2017:     s.clients2017.writeError,
 		Addresses:    s.urls.ForProjector,
 		SignInURL:    cfg.SignInURL,
 		Timeout:      cfg.QueryTimeout,

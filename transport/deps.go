@@ -130,8 +130,8 @@ type Deps struct {
 	Backup func() *board.BackupStatus
 	// ParsePalette reads the colours in a file that a host has sent. Without it, such files are refused.
 	ParsePalette func(file []byte) ([]board.PaletteEntry, error)
-	// LegacyAPI builds the API of 2017.
-	LegacyAPI func(host *LegacyHost) (LegacyAPI, error)
+	// API2017 builds the API of 2017.
+	API2017 func(host *Host2017) (API2017, error)
 }
 
 // complete reports whether the dependencies that every server needs are set.

@@ -15,7 +15,7 @@
 //   - page, preview, atlas: the web page; the previews of links; the pages of finished events
 //   - signin, about: signing in by name; the config and the OpenAPI document
 //   - admin: the API of operators, hosts and moderators
-//   - place2017: the API of r/place in 2017, which plugs in through Deps.LegacyAPI
+//   - place2017: the API of r/place in 2017, which plugs in through Deps.API2017
 //
 // They build on these packages, each of which imports only those before it:
 //

@@ -29,10 +29,10 @@ func startOn(t testing.TB, n *apptest.Node, change func(*Config), with func(*Dep
 		d.Captchas = n.Captchas
 		d.Past, d.Rankings, d.Archive, d.Workers = n.Past, n.Rankings, n.Archive, n.Workers
 		d.ParsePalette = func([]byte) ([]board.PaletteEntry, error) { return board.DefaultPalette(), nil }
-		d.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
-			legacy := place2017.DefaultConfig()
-			legacy.Key = testKey
-			return place2017.New(legacy, place2017.Deps{
+		d.API2017 = func(host *Host2017) (API2017, error) {
+			cfg2017 := place2017.DefaultConfig()
+			cfg2017.Key = testKey
+			return place2017.New(cfg2017, place2017.Deps{
 				Host: host, Board: system.Reader, Watcher: system.Reader, Placer: system.Sessions, Clearer: system.Operator, Registry: d.Metrics,
 			})
 		}

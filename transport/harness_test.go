@@ -103,10 +103,10 @@ func tryHarness(t testing.TB, cfg Config, with func(*Deps)) (*harness, error) {
 		History: fake, Events: &fakeJournal{}, Past: fake, Rankings: fakeRankings{}, Exporter: &fakeExporter{text: "ts\n"}, Maintenance: &fakeMaintenance{}, Metrics: reg,
 		Workers: worker.NewGroup(logs.Logger(), reg), Log: logs.Logger(),
 	}
-	deps.LegacyAPI = func(host *LegacyHost) (LegacyAPI, error) {
-		legacy := place2017.DefaultConfig()
-		legacy.Key = cfg.SessionKey
-		return place2017.New(legacy, place2017.Deps{Host: host, Board: fake, Placer: fake, Clearer: fake, Watcher: fake, Registry: reg})
+	deps.API2017 = func(host *Host2017) (API2017, error) {
+		cfg2017 := place2017.DefaultConfig()
+		cfg2017.Key = cfg.SessionKey
+		return place2017.New(cfg2017, place2017.Deps{Host: host, Board: fake, Placer: fake, Clearer: fake, Watcher: fake, Registry: reg})
 	}
 	if with != nil {
 		with(&deps)

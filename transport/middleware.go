@@ -153,7 +153,7 @@ func (s *Server) checkRate(w http.ResponseWriter, r *http.Request) error {
 // checkSite refuses changes that a browser sends for the page of another site (CSRF).
 func (s *Server) checkSite(r *http.Request) error {
 	err := s.crossOrigin.Check(r)
-	if err == nil || s.legacy.mayBeBot(r) {
+	if err == nil || s.clients2017.mayBeBot(r) {
 		return nil
 	}
 	return problem.New(problem.Origin, err.Error())

@@ -71,18 +71,18 @@ func (h *harness) wantWait(what, who string, session *websocket.Conn, waits bool
 		wantCode, wantStatus = board.CodeCooldown, http.StatusTooManyRequests
 	}
 	me, _ := h.me(who)
-	var legacyTime map[string]float64
-	decodeOK(h.t, h.do("GET", "/api/place/time.json", "", who), &legacyTime)
-	if isLongWait(me.WaitMs) != waits || isLongWait(int64(legacyTime["wait_seconds"]*1000)) != waits {
-		h.t.Errorf("%s is told to wait %d ms, and by the 2017 API %v", what, me.WaitMs, legacyTime)
+	var time2017 map[string]float64
+	decodeOK(h.t, h.do("GET", "/api/place/time.json", "", who), &time2017)
+	if isLongWait(me.WaitMs) != waits || isLongWait(int64(time2017["wait_seconds"]*1000)) != waits {
+		h.t.Errorf("%s is told to wait %d ms, and by the 2017 API %v", what, me.WaitMs, time2017)
 	}
 	if answer := placeOn(h.t, session, 100); answer.Code != wantCode || isLongWait(answer.WaitMs) != waits {
 		h.t.Errorf("%s, by websocket: %+v", what, answer)
 	}
 	own := h.postWithNonce(who, 101)
-	legacy := h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", who, contentForm).StatusCode
-	if own != wantStatus || legacy != wantStatus {
-		h.t.Errorf("%s gets %d by HTTP and %d by the 2017 API, want %d", what, own, legacy, wantStatus)
+	status2017 := h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", who, contentForm).StatusCode
+	if own != wantStatus || status2017 != wantStatus {
+		h.t.Errorf("%s gets %d by HTTP and %d by the 2017 API, want %d", what, own, status2017, wantStatus)
 	}
 }
 

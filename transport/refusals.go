@@ -14,8 +14,8 @@ import (
 
 // refuse sends a problem that the middleware has found. Programs that use the 2017 API get it in that API's format.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	if s.legacy.enabled() && strings.HasPrefix(r.URL.Path, prefix2017) && !problem.Navigates(r) {
-		s.legacy.writeError(w, err)
+	if s.clients2017.enabled() && strings.HasPrefix(r.URL.Path, prefix2017) && !problem.Navigates(r) {
+		s.clients2017.writeError(w, err)
 		return
 	}
 	s.problems.Write(w, r, err)
@@ -29,7 +29,7 @@ func (s *Server) refuseCaller(w http.ResponseWriter, r *http.Request, err error)
 	case page.OpensPage(r) && problem.From(err).Status == http.StatusUnauthorized:
 		s.page.RedirectToSignIn(w, r)
 	case !problem.Navigates(r) && slices.ContainsFunc(s.routes2017(), isRequested):
-		s.legacy.writeError(w, err)
+		s.clients2017.writeError(w, err)
 	default:
 		s.problems.Write(w, r, err)
 	}

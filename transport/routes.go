@@ -97,11 +97,11 @@ func (s *Server) publicRoutes() []route.Route {
 
 // routes2017 returns the routes of the 2017 API, if the server has it. docs/api-2017.md describes them.
 func (s *Server) routes2017() []route.Route {
-	if !s.legacy.enabled() {
+	if !s.clients2017.enabled() {
 		return nil
 	}
 	login := s.auth.Only(auth.Open, s.signin.PostLoginForm)
-	return append(s.legacy.api.Routes(),
+	return append(s.clients2017.api.Routes(),
 		route.Route{Method: "POST", Path: "/api/login", Role: route.Stranger, Handle: login},
 		route.Route{Method: "POST", Path: "/post/login", Role: route.Stranger, Handle: login},
 	)
@@ -129,7 +129,7 @@ func (s *Server) staffRoutes() []route.Route {
 // operatorRoutes returns the routes that only the admin listener serves, apart from those of package admin.
 func (s *Server) operatorRoutes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/admin/v1/refresh", Role: route.Operator, Handle: s.legacy.postRefresh},
+		{Method: "POST", Path: "/admin/v1/refresh", Role: route.Operator, Handle: s.clients2017.postRefresh},
 		{Method: "GET", Path: "/admin/v1/openapi.yaml", Role: route.Operator, Handle: s.about.GetOpenAPIForOperators},
 	}
 }

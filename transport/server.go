@@ -70,23 +70,23 @@ type Server struct {
 	streams  *stream.Server
 
 	// The handlers. routes.go says which routes they serve.
-	about     *about.API
-	adminAPI  *admin.API
-	mapPage   *mappage.API
-	atlas     *atlas.API
-	directory *directory.API
-	events    *eventStream
-	groupsAPI *groups.API
-	histories *histories.API
-	legacy    *legacy2017
-	live      *live.Server
-	liveboard *liveboard.API
-	page      *page.API
-	past      *past.API
-	placing   *placing.API
-	preview   *preview.API
-	rankings  *rankings.API
-	signin    *signin.API
+	about       *about.API
+	adminAPI    *admin.API
+	mapPage     *mappage.API
+	atlas       *atlas.API
+	directory   *directory.API
+	events      *eventStream
+	groupsAPI   *groups.API
+	histories   *histories.API
+	clients2017 *clients2017
+	live        *live.Server
+	liveboard   *liveboard.API
+	page        *page.API
+	past        *past.API
+	placing     *placing.API
+	preview     *preview.API
+	rankings    *rankings.API
+	signin      *signin.API
 }
 
 // New checks the configuration and builds a server that does not listen yet.

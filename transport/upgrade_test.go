@@ -82,15 +82,15 @@ func answersAndCloses(t *testing.T, address, request string) (status int, err er
 func TestRefusedUpgradeNamesTheProtocol(t *testing.T) {
 	h := start(t, nil)
 	const old = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 8\r\n"
-	_, legacyPath, _ := strings.Cut(string(h.do("GET", "/r/place", "").body), h.Addr().String())
-	legacyPath, _, _ = strings.Cut(legacyPath, `"`)
+	_, path2017, _ := strings.Cut(string(h.do("GET", "/r/place", "").body), h.Addr().String())
+	path2017, _, _ = strings.Cut(path2017, `"`)
 	for _, c := range []struct {
 		name, path, header string
 		connection         []string
 	}{
 		{"no upgrade", "/api/v1/ws", "", []string{"Upgrade"}},
 		{"another version", "/api/v1/ws", old, []string{"close", "Upgrade"}},
-		{"another version, as in 2017", legacyPath, old, []string{"close", "Upgrade"}},
+		{"another version, as in 2017", path2017, old, []string{"close", "Upgrade"}},
 	} {
 		nc := h.dialTCP()
 		fmt.Fprintf(nc, "GET %s HTTP/1.1\r\nHost: x\r\n%s\r\n", c.path, c.header)

@@ -84,7 +84,7 @@ type Host interface {
 	)
 }
 
-// Config holds the settings of a LegacyAPI.
+// Config holds the settings of an API.
 type Config struct {
 	// Key signs modhashes and websocket addresses. It has at least KeyBytesMin bytes, and all nodes share it.
 	Key          []byte
@@ -112,7 +112,7 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Deps are the dependencies of a LegacyAPI. All are needed.
+// Deps are the dependencies of an API. All are needed.
 type Deps struct {
 	Host     Host
 	Board    Board
@@ -122,8 +122,8 @@ type Deps struct {
 	Registry prometheus.Registerer
 }
 
-// LegacyAPI answers the requests of the API of 2017.
-type LegacyAPI struct {
+// API answers the requests of the API of 2017.
+type API struct {
 	cfg     Config
 	deps    Deps
 	metrics *metrics
@@ -131,12 +131,12 @@ type LegacyAPI struct {
 	bitmap  bitmap
 }
 
-// New returns a LegacyAPI, which follows the board from then on.
-func New(cfg Config, deps Deps) (*LegacyAPI, error) {
+// New returns an API, which follows the board from then on.
+func New(cfg Config, deps Deps) (*API, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	api := &LegacyAPI{cfg: cfg, deps: deps}
+	api := &API{cfg: cfg, deps: deps}
 	var err error
 	api.metrics, err = newMetrics(deps.Registry, api)
 	if err != nil {
@@ -149,7 +149,7 @@ func New(cfg Config, deps Deps) (*LegacyAPI, error) {
 
 // Routes returns the routes. As in 2017, the JSON routes exist only with the suffix ".json".
 // Their handlers send errors in the form of 2017, so postDrawRect checks the admin token itself.
-func (api *LegacyAPI) Routes() []route.Route {
+func (api *API) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: "/api/place/board-bitmap", Role: route.Anyone, Handle: route.Plain(api.getBitmap)},
 		{Method: "POST", Path: "/api/place/draw.json", Role: route.Anyone, Handle: route.Plain(api.postDraw)},
@@ -166,15 +166,15 @@ func (api *LegacyAPI) Routes() []route.Route {
 }
 
 // Refresh tells every page of 2017 to reload.
-func (api *LegacyAPI) Refresh() { api.hub.refresh() }
+func (api *API) Refresh() { api.hub.refresh() }
 
 // readContext applies QueryTimeout to a query.
-func (api *LegacyAPI) readContext(r *http.Request) (context.Context, context.CancelFunc) {
+func (api *API) readContext(r *http.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Context(), api.cfg.QueryTimeout)
 }
 
 // nameOf returns a user's name, or their ID with an error.
-func (api *LegacyAPI) nameOf(r *http.Request, user board.UserID) (string, error) {
+func (api *API) nameOf(r *http.Request, user board.UserID) (string, error) {
 	ctx, cancel := api.readContext(r)
 	defer cancel()
 	err := naming.Apply(ctx, api.deps.Host, func(n naming.Namer) { n.User(&user) })

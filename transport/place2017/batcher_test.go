@@ -161,7 +161,7 @@ func TestDrawRectThatIsNotDone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(r *fixture) {
 				session := r.connect(unlimitedRoom)
-				api := &LegacyAPI{cfg: DefaultConfig(), hub: r.hub, metrics: r.metrics, deps: Deps{Board: r.b, Host: operatorOnly{}, Clearer: &fakeClearer{err: c.err}}}
+				api := &API{cfg: DefaultConfig(), hub: r.hub, metrics: r.metrics, deps: Deps{Board: r.b, Host: operatorOnly{}, Clearer: &fakeClearer{err: c.err}}}
 				answered := make(chan *httptest.ResponseRecorder)
 				go func() {
 					w := httptest.NewRecorder()

@@ -73,7 +73,7 @@ const bitmapPollEvery = 10 * time.Millisecond
 
 // awaitBitmap waits until the bitmap has the chunk at sequence or later, or ctx ends.
 // 2017 bots check the bitmap after placing a tile, and place it again if it is missing.
-func (api *LegacyAPI) awaitBitmap(ctx context.Context, chunk board.ChunkID, sequence uint64) {
+func (api *API) awaitBitmap(ctx context.Context, chunk board.ChunkID, sequence uint64) {
 	ticker := time.NewTicker(bitmapPollEvery)
 	defer ticker.Stop()
 	var seen []byte
@@ -113,7 +113,7 @@ func sequenceIn(encoded []byte, chunk board.ChunkID) uint64 {
 
 // getBitmap answers GET and HEAD /api/place/board-bitmap with the time (Unix seconds, little-endian) and the tiles.
 // It always serves the newest board; the nocache parameter changes only Cache-Control.
-func (api *LegacyAPI) getBitmap(w http.ResponseWriter, r *http.Request) {
+func (api *API) getBitmap(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok {
 		return
@@ -158,7 +158,7 @@ func hasFlag(r *http.Request, name string) bool {
 }
 
 // allowOrigin sets the CORS headers. Only this server's origin and the allowed origins may read the board.
-func (api *LegacyAPI) allowOrigin(h http.Header, r *http.Request, origin string) {
+func (api *API) allowOrigin(h http.Header, r *http.Request, origin string) {
 	if !api.deps.Host.AllowedOrigin(r, origin) {
 		origin = api.origin(r)
 	}
@@ -168,7 +168,7 @@ func (api *LegacyAPI) allowOrigin(h http.Header, r *http.Request, origin string)
 }
 
 // origin returns the origin of this server as the client sees it.
-func (api *LegacyAPI) origin(r *http.Request) string {
+func (api *API) origin(r *http.Request) string {
 	if api.deps.Host.Secure(r) {
 		return "https://" + r.Host
 	}

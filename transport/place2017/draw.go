@@ -18,7 +18,7 @@ import (
 const coloursMax = 16
 
 // settings returns the board's settings. If the palette is too large for this API, it sends an error and returns false.
-func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
+func (api *API) settings(w http.ResponseWriter) (*board.Settings, bool) {
 	s := api.deps.Board.Settings().Settings
 	if len(s.Palette) > coloursMax {
 		message := fmt.Sprintf("This board has %d colours; the API of 2017 has %d.", len(s.Palette), coloursMax)
@@ -30,7 +30,7 @@ func (api *LegacyAPI) settings(w http.ResponseWriter) (*board.Settings, bool) {
 
 // signedIn returns the user of a request, or sends an error and returns false.
 // If needModhash is set, a request without a bearer token needs the modhash.
-func (api *LegacyAPI) signedIn(w http.ResponseWriter, r *http.Request, needModhash bool) (*auth.Player, bool) {
+func (api *API) signedIn(w http.ResponseWriter, r *http.Request, needModhash bool) (*auth.Player, bool) {
 	visitor := api.deps.Host.Visitor(r)
 	if visitor.User == "" {
 		api.failForm(w, errUser)
@@ -50,7 +50,7 @@ func (api *LegacyAPI) signedIn(w http.ResponseWriter, r *http.Request, needModha
 }
 
 // postDraw answers POST /api/place/draw.json: x, y, color.
-func (api *LegacyAPI) postDraw(w http.ResponseWriter, r *http.Request) {
+func (api *API) postDraw(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok || !api.readForm(w, r) {
 		return
@@ -96,7 +96,7 @@ const placementPollEvery = 100 * time.Millisecond
 
 // place submits a placement and waits until the bitmap shows it, as 2017 clients expect.
 // If ctx ends while it is pending, the verdict is "charged". That is a success too: the tile will reach the board.
-func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest, sender player.Sender) board.PlaceOutcome {
+func (api *API) place(ctx context.Context, request board.PlaceRequest, sender player.Sender) board.PlaceOutcome {
 	outcome := api.submit(ctx, request, sender)
 	if outcome.Verdict == board.VerdictAccepted {
 		api.awaitBitmap(ctx, outcome.Chunk, outcome.Sequence)
@@ -105,7 +105,7 @@ func (api *LegacyAPI) place(ctx context.Context, request board.PlaceRequest, sen
 }
 
 // submit submits a placement, and polls while it is pending.
-func (api *LegacyAPI) submit(ctx context.Context, request board.PlaceRequest, sender player.Sender) board.PlaceOutcome {
+func (api *API) submit(ctx context.Context, request board.PlaceRequest, sender player.Sender) board.PlaceOutcome {
 	outcome := api.deps.Placer.Place(ctx, request, sender)
 	for outcome.Verdict == board.VerdictCharged {
 		if !worker.Sleep(ctx, placementPollEvery) {
@@ -120,7 +120,7 @@ func (api *LegacyAPI) submit(ctx context.Context, request board.PlaceRequest, se
 }
 
 // getTime answers GET /api/place/time.json.
-func (api *LegacyAPI) getTime(w http.ResponseWriter, r *http.Request) {
+func (api *API) getTime(w http.ResponseWriter, r *http.Request) {
 	if _, ok := api.settings(w); !ok {
 		return
 	}
@@ -148,7 +148,7 @@ type pixel struct {
 }
 
 // getPixel answers GET /api/place/pixel.json?x=&y=.
-func (api *LegacyAPI) getPixel(w http.ResponseWriter, r *http.Request) {
+func (api *API) getPixel(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok || !api.readForm(w, r) {
 		return
@@ -186,7 +186,7 @@ const rectSideMax = 20
 const jobPollEvery = 20 * time.Millisecond
 
 // postDrawRect answers POST /api/place/drawrect.json: x, y, width, height. It needs the admin token.
-func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
+func (api *API) postDrawRect(w http.ResponseWriter, r *http.Request) {
 	settings, ok := api.settings(w)
 	if !ok || !api.readForm(w, r) {
 		return
@@ -234,7 +234,7 @@ func (api *LegacyAPI) postDrawRect(w http.ResponseWriter, r *http.Request) {
 // clear clears a rectangle, waits for the job, and has the hub broadcast it as one message.
 // If ctx ends first, done is false: the job continues, and its tiles are broadcast as they arrive.
 // An error means that the job did not start, or that its outcome is unknown.
-func (api *LegacyAPI) clear(ctx context.Context, rect board.Rect, by string) (done bool, err error) {
+func (api *API) clear(ctx context.Context, rect board.Rect, by string) (done bool, err error) {
 	api.hub.beginClear(rect)
 	defer func() { api.hub.endClear(rect, done) }()
 	job, err := api.deps.Clearer.Clear(ctx, rect, by, "drawrect of the API of 2017")

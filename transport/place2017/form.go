@@ -17,7 +17,7 @@ const formType = "application/x-www-form-urlencoded"
 
 // readForm parses the query and a URL-encoded or multipart body, and ignores syntax errors.
 // If the body is too long, it sends an error and returns false.
-func (api *LegacyAPI) readForm(w http.ResponseWriter, r *http.Request) bool {
+func (api *API) readForm(w http.ResponseWriter, r *http.Request) bool {
 	if r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", formType)
 	}

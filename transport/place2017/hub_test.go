@@ -137,7 +137,7 @@ func inBubble(t *testing.T, do func(r *fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		b, reg := &fakeBoard{settings: board.DefaultSettings()}, prometheus.NewRegistry()
-		m, err := newMetrics(reg, &LegacyAPI{})
+		m, err := newMetrics(reg, &API{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -52,7 +52,7 @@ type metrics struct {
 	closed    map[string]prometheus.Counter // sessions, by cause
 }
 
-func newMetrics(reg prometheus.Registerer, api *LegacyAPI) (*metrics, error) {
+func newMetrics(reg prometheus.Registerer, api *API) (*metrics, error) {
 	set := counters.Set{Registry: reg}
 	reasons := []string{
 		reasonUser, reasonNumber, reasonColour, reasonModhash, reasonOperator, reasonGuesses, reasonColours,

@@ -59,10 +59,10 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		Names: inner.People, Networks: inner.Networks, Groups: inner.Groups, Moderation: inner.Moderation,
 		Captchas: inner.Captchas,
 		Past:     inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
-		LegacyAPI: func(host *transport.LegacyHost) (transport.LegacyAPI, error) {
-			legacy := place2017.DefaultConfig()
-			legacy.Key = cfg.SessionKey
-			return place2017.New(legacy, place2017.Deps{Host: host, Board: system.Reader, Placer: system.Sessions, Clearer: system.Operator, Watcher: system.Reader, Registry: reg})
+		API2017: func(host *transport.Host2017) (transport.API2017, error) {
+			cfg2017 := place2017.DefaultConfig()
+			cfg2017.Key = cfg.SessionKey
+			return place2017.New(cfg2017, place2017.Deps{Host: host, Board: system.Reader, Placer: system.Sessions, Clearer: system.Operator, Watcher: system.Reader, Registry: reg})
 		},
 	})
 	if err == nil {
@@ -188,7 +188,7 @@ func (b *bot) checkDocumented(r *http.Request, res *http.Response, body []byte) 
 func TestOpenAPIHasEveryRoute(t *testing.T) {
 	doc := apidoc.Load(t, "../../docs/openapi.yaml")
 	routes := map[string]bool{}
-	for _, r := range (*place2017.LegacyAPI)(nil).Routes() {
+	for _, r := range (*place2017.API)(nil).Routes() {
 		routes[r.Pattern()] = true
 	}
 	for pattern := range routes {

@@ -29,7 +29,7 @@ type meData struct {
 }
 
 // getMe answers GET /api/me.json. A visitor who is not signed in gets an empty object, as in 2017.
-func (api *LegacyAPI) getMe(w http.ResponseWriter, r *http.Request) {
+func (api *API) getMe(w http.ResponseWriter, r *http.Request) {
 	user := api.deps.Host.Visitor(r).User
 	if user == "" {
 		writeJSON(w, http.StatusOK, struct{}{})
@@ -46,7 +46,7 @@ type login struct {
 }
 
 // SignIn returns a sign-in response: the user's modhash and cookie, or why the name was refused.
-func (api *LegacyAPI) SignIn(user board.UserID, cookie, refused string) any {
+func (api *API) SignIn(user board.UserID, cookie, refused string) any {
 	if refused != "" {
 		return bodyOf(nil, fieldError{"BAD_USERNAME", refused, "user"}).JSON
 	}
@@ -75,7 +75,7 @@ const configStart, configEnd = "r.setup(", ")"
 const setup = "window.r=window.r||{config:{},setup:function(c){Object.assign(this.config,c)}};"
 
 // getPlace answers GET /place with the websocket or the page. A signed URL without an upgrade gets 400.
-func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
+func (api *API) getPlace(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case websocket.IsWebSocketUpgrade(r):
 		api.listen(w, r)
@@ -90,7 +90,7 @@ func (api *LegacyAPI) getPlace(w http.ResponseWriter, r *http.Request) {
 
 // getSubreddit answers GET /r/place, which many bots scrape for the websocket URL.
 // It holds only the configuration, and redirects browsers to /place.
-func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
+func (api *API) getSubreddit(w http.ResponseWriter, r *http.Request) {
 	visitor := api.deps.Host.Visitor(r)
 	script := `<script id="config">` + configStart + string(api.config(r, visitor)) + configEnd + `</script>`
 	redirect := `<meta http-equiv="refresh" content="0; url=` + html.EscapeString(api.deps.Host.BasePath()) + `/place">`
@@ -107,7 +107,7 @@ func (api *LegacyAPI) getSubreddit(w http.ResponseWriter, r *http.Request) {
 }
 
 // redirectToPlace redirects /place/ and /place/embed to /place, where the page's relative URLs work.
-func (api *LegacyAPI) redirectToPlace(w http.ResponseWriter, r *http.Request) {
+func (api *API) redirectToPlace(w http.ResponseWriter, r *http.Request) {
 	to := api.deps.Host.BasePath() + "/place"
 	if r.URL.RawQuery != "" {
 		to += "?" + r.URL.RawQuery
@@ -116,7 +116,7 @@ func (api *LegacyAPI) redirectToPlace(w http.ResponseWriter, r *http.Request) {
 }
 
 // config returns the page's configuration as JSON that is safe inside a script element.
-func (api *LegacyAPI) config(r *http.Request, visitor *auth.Player) []byte {
+func (api *API) config(r *http.Request, visitor *auth.Player) []byte {
 	s := api.deps.Board.Settings()
 	c := pageConfig{
 		WebsocketURL:   api.websocketURL(r),
@@ -176,11 +176,11 @@ func isOn(r *http.Request, name string) bool {
 }
 
 // visitors counts all people online, whichever API they use.
-func (api *LegacyAPI) visitors() int { return api.deps.Board.Online() + api.hub.count() }
+func (api *API) visitors() int { return api.deps.Board.Online() + api.hub.count() }
 
 // websocketURL returns a URL that is valid for an hour.
 // It has only one parameter, because some bots cannot decode a JSON-escaped "&".
-func (api *LegacyAPI) websocketURL(r *http.Request) string {
+func (api *API) websocketURL(r *http.Request) string {
 	scheme := "ws://"
 	if api.deps.Host.Secure(r) {
 		scheme = "wss://"
@@ -189,7 +189,7 @@ func (api *LegacyAPI) websocketURL(r *http.Request) string {
 }
 
 // listen checks the URL's signature and opens a session.
-func (api *LegacyAPI) listen(w http.ResponseWriter, r *http.Request) {
+func (api *API) listen(w http.ResponseWriter, r *http.Request) {
 	if api.deps.Host.Draining() {
 		api.fail(w, board.CodeDraining.String(), http.StatusGone, 0, board.CodeDraining.Refusal().Sentence)
 		return

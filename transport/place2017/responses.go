@@ -68,7 +68,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 
 // WriteFailure sends an error in the 2017 format.
 // It includes the wait if that is positive, and always for 429 and 503, where 2017 clients expect it.
-func (*LegacyAPI) WriteFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
+func (*API) WriteFailure(w http.ResponseWriter, status int, wait time.Duration, message string) {
 	f := failure{Error: status, Message: message}
 	if wait > 0 || status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
 		s := secondsOf(max(wait.Milliseconds(), 0))
@@ -78,13 +78,13 @@ func (*LegacyAPI) WriteFailure(w http.ResponseWriter, status int, wait time.Dura
 	writeJSON(w, status, f)
 }
 
-func (api *LegacyAPI) fail(w http.ResponseWriter, reason string, status int, wait time.Duration, message string) {
+func (api *API) fail(w http.ResponseWriter, reason string, status int, wait time.Duration, message string) {
 	api.metrics.refusals[reason].Inc()
 	api.WriteFailure(w, status, wait, message)
 }
 
 // failForm answers an invalid form. The status is 200, as in 2017.
-func (api *LegacyAPI) failForm(w http.ResponseWriter, errs ...fieldError) {
+func (api *API) failForm(w http.ResponseWriter, errs ...fieldError) {
 	for _, e := range errs {
 		switch e[0] {
 		case codeBadNumber:
@@ -121,7 +121,7 @@ const forbidden = "Forbidden"
 const retryAfter = time.Second
 
 // failCode answers a refusal of the board.
-func (api *LegacyAPI) failCode(w http.ResponseWriter, code board.Code, waitMs int64) {
+func (api *API) failCode(w http.ResponseWriter, code board.Code, waitMs int64) {
 	wait := time.Duration(waitMs) * time.Millisecond
 	refusal := code.Refusal()
 	switch code {

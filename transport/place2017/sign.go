@@ -27,7 +27,7 @@ const openAuth = "open"
 // modhashBytes is half the number of hexadecimal digits of a modhash; those of 2017 had 50 characters too.
 const modhashBytes = 25
 
-func (api *LegacyAPI) mac(domain string, payload []byte) []byte {
+func (api *API) mac(domain string, payload []byte) []byte {
 	h := hmac.New(sha256.New, api.cfg.Key)
 	h.Write([]byte(domain))
 	h.Write(payload)
@@ -36,7 +36,7 @@ func (api *LegacyAPI) mac(domain string, payload []byte) []byte {
 
 // Modhash returns a user's CSRF token, which other sites cannot read.
 // It is valid for only one sign-in mode, because with open sign-in somebody else may have used the name.
-func (api *LegacyAPI) Modhash(user board.UserID) string {
+func (api *API) Modhash(user board.UserID) string {
 	domain := modhashDomain
 	if auth := api.deps.Host.Auth(); auth != openAuth {
 		domain = modhashDomainAuth + auth + "\n"
@@ -44,18 +44,18 @@ func (api *LegacyAPI) Modhash(user board.UserID) string {
 	return hex.EncodeToString(api.mac(domain, []byte(user))[:modhashBytes])
 }
 
-func (api *LegacyAPI) validModhash(user board.UserID, modhash string) bool {
+func (api *API) validModhash(user board.UserID, modhash string) bool {
 	return hmac.Equal([]byte(api.Modhash(user)), []byte(modhash))
 }
 
 // signURL returns the parameter m of a websocket URL: the expiry in Unix seconds, and its signature.
-func (api *LegacyAPI) signURL(now time.Time) string {
+func (api *API) signURL(now time.Time) string {
 	ends := binary.BigEndian.AppendUint64(nil, uint64(now.Add(urlTTL).Unix()))
 	return base64.RawURLEncoding.EncodeToString(append(ends, api.mac(urlDomain, ends)...))
 }
 
 // checkURL returns why m is invalid, or "".
-func (api *LegacyAPI) checkURL(m string, now time.Time) string {
+func (api *API) checkURL(m string, now time.Time) string {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(m)
 	if err != nil || len(b) != 8+sha256.Size || !hmac.Equal(b[8:], api.mac(urlDomain, b[:8])) {
 		return reasonSignature

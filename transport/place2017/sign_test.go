@@ -7,7 +7,7 @@ import (
 
 // A signature is valid for an hour, and only with its key. A modhash is valid only for its user.
 func TestSignature(t *testing.T) {
-	api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: "open"}}}
+	api := &API{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: "open"}}}
 	now := time.Unix(1_490_979_533, 0)
 	m := api.signURL(now)
 	for _, c := range []struct {
@@ -18,7 +18,7 @@ func TestSignature(t *testing.T) {
 			t.Errorf("after %v: %q, want %q", c.after, got, c.want)
 		}
 	}
-	other := &LegacyAPI{cfg: Config{Key: append(make([]byte, KeyBytesMin), 1)}, deps: api.deps}
+	other := &API{cfg: Config{Key: append(make([]byte, KeyBytesMin), 1)}, deps: api.deps}
 	if other.checkURL(m, now) != reasonSignature || other.validModhash("ann", api.Modhash("ann")) || !api.validModhash("ann", api.Modhash("ann")) ||
 		api.validModhash("bob", api.Modhash("ann")) || api.validModhash("ann", "") || len(api.Modhash("ann")) != 50 {
 		t.Error("a signature of another kind, key or user was accepted")
@@ -37,7 +37,7 @@ func (h authHost) Auth() string { return h.auth }
 func TestModhashDependsOnSignInMode(t *testing.T) {
 	given := map[string]string{}
 	for _, auth := range []string{"open", "invite", "jwt", "proxy"} {
-		api := &LegacyAPI{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}
+		api := &API{cfg: Config{Key: make([]byte, KeyBytesMin)}, deps: Deps{Host: authHost{auth: auth}}}
 		modhash := api.Modhash("ann")
 		if before := given[modhash]; before != "" || !api.validModhash("ann", modhash) {
 			t.Errorf("the modhash with --auth=%s is that with --auth=%s, or is invalid", auth, before)

@@ -27,7 +27,7 @@ type formResponse struct {
 func (a *API) PostLogin(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, loginBytesMax)
 	signedIn, err := a.deps.Auth.Names.Login(w, r, auth.PathName(r, "name"), r.FormValue("passwd"))
-	if a.deps.Legacy == nil {
+	if a.deps.API2017 == nil {
 		if err != nil {
 			return err
 		}
@@ -56,7 +56,7 @@ func hasForm(r *http.Request) bool {
 func (a *API) acceptForBothAPIs(w http.ResponseWriter, r *http.Request, signedIn auth.SignedIn) error {
 	a.deps.Auth.Cookies.Set2017(w, r, signedIn.Token)
 	const noRefusal = ""
-	answer2017 := a.deps.Legacy.SignIn(signedIn.ID, signedIn.Token, noRefusal)
+	answer2017 := a.deps.API2017.SignIn(signedIn.ID, signedIn.Token, noRefusal)
 	if hasForm(r) {
 		return httpjson.Write(w, http.StatusOK, formResponse{JSON: answer2017})
 	}
@@ -70,12 +70,12 @@ func (a *API) refuseForBothAPIs(w http.ResponseWriter, r *http.Request, err erro
 	}
 	refusal := problem.From(err)
 	if refusal.RetryAfterMs > 0 {
-		a.deps.FailLegacy(w, refusal)
+		a.deps.Fail2017(w, refusal)
 		return nil
 	}
 	// The 2017 API reports other refusals with status 200.
 	a.deps.Problems.Count(refusal.Code)
 	const noUser, noCookie = "", ""
-	answer2017 := a.deps.Legacy.SignIn(noUser, noCookie, refusal.Title)
+	answer2017 := a.deps.API2017.SignIn(noUser, noCookie, refusal.Title)
 	return httpjson.Write(w, http.StatusOK, formResponse{JSON: answer2017})
 }

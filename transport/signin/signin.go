@@ -20,8 +20,8 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Legacy is the API of 2017.
-type Legacy interface {
+// API2017 is the API of 2017.
+type API2017 interface {
 	// SignIn returns the answer to a sign-in: the user and the cookie's value, or the reason of a refusal.
 	SignIn(user board.UserID, cookie, refused string) any
 }
@@ -33,8 +33,8 @@ type Deps struct {
 	Settings     func() board.SettingsRecord
 	PlayerStatus func(context.Context, board.UserID, player.Facts) (board.UserStatus, error)
 
-	Legacy     Legacy                           // nil if the node lacks the API of 2017
-	FailLegacy func(http.ResponseWriter, error) // answers with an error in the format of that API
+	API2017  API2017                          // nil if the node lacks the API of 2017
+	Fail2017 func(http.ResponseWriter, error) // answers with an error in the format of that API
 
 	// Addresses returns the page's addresses for guests, or nil if the sender of the request may not know them.
 	Addresses func(*http.Request) []string

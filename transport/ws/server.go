@@ -65,11 +65,11 @@ type Deps struct {
 
 // Server holds the open sessions of a node. It is safe for concurrent use.
 type Server struct {
-	cfg       Config
-	legacyCfg *Config // for sessions of the 2017 API
-	deps      Deps
-	metrics   *metrics
-	pinged    pingedMessage
+	cfg     Config
+	cfg2017 *Config // for sessions of the 2017 API
+	deps    Deps
+	metrics *metrics
+	pinged  pingedMessage
 
 	groupsUnsent atomic.Bool // a full socket has refused a message wire.Groups
 
@@ -80,7 +80,7 @@ type Server struct {
 
 // New returns a Server without sessions and registers its metrics.
 func New(cfg Config, deps Deps) *Server {
-	s := &Server{cfg: cfg, legacyCfg: legacyConfig(cfg), deps: deps, sessions: map[*session]struct{}{}}
+	s := &Server{cfg: cfg, cfg2017: config2017(cfg), deps: deps, sessions: map[*session]struct{}{}}
 	s.metrics = newMetrics(deps.Metrics, s.Count)
 	return s
 }
@@ -91,7 +91,7 @@ func (s *Server) Drain(ctx context.Context) {
 	gone := s.sessionsGone()
 	move := wire.Prepare(&wire.Move{WithinMs: s.cfg.DrainMove.Milliseconds()})
 	for _, session := range s.sessionList() {
-		if !session.legacy {
+		if !session.is2017 {
 			session.Send(move)
 		}
 	}
@@ -149,7 +149,7 @@ func (s *Server) CloseStrangers() {
 func (s *Server) Reconnect(users []board.UserID) {
 	move := wire.Prepare(&wire.Move{})
 	for _, session := range s.sessionList() {
-		if !session.legacy && slices.Contains(users, session.user.ID) {
+		if !session.is2017 && slices.Contains(users, session.user.ID) {
 			session.Send(move)
 		}
 	}

@@ -34,7 +34,7 @@ type session struct {
 	user            User
 	groups          *groupsConn // nil unless the client has asked for wire.Groups
 	cancelReconnect func()      // nil unless scheduleReconnect has started its timers
-	legacy          bool        // of the 2017 API (session2017.go)
+	is2017          bool        // of the 2017 API (session2017.go)
 	local           bool        // a browser on this machine; many of them suggest an untrusted local proxy
 
 	// Only the reading goroutine uses the fields below.

@@ -16,9 +16,9 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// legacySession is a websocket of the 2017 API, whose client only listens.
+// session2017 is a websocket of the 2017 API, whose client only listens.
 // The session reads and drops what the client sends, so that it notices pongs, a close and floods.
-type legacySession struct {
+type session2017 struct {
 	session
 	leave func(conn wire.Conn)
 }
@@ -26,12 +26,12 @@ type legacySession struct {
 // Programs of 2017 may never answer a ping, so their sessions have no idle timeout.
 // A dead peer's socket fills up instead.
 const (
-	legacyPingAfter = 40 * time.Second // 2017 sent one after 45 s at most
-	legacyDeadAfter = 100 * 365 * 24 * time.Hour
+	pingAfter2017 = 40 * time.Second // 2017 sent one after 45 s at most
+	deadAfter2017 = 100 * 365 * 24 * time.Hour
 )
 
-func legacyConfig(cfg Config) *Config {
-	cfg.PingAfter, cfg.DeadAfter = min(cfg.PingAfter, legacyPingAfter), legacyDeadAfter
+func config2017(cfg Config) *Config {
+	cfg.PingAfter, cfg.DeadAfter = min(cfg.PingAfter, pingAfter2017), deadAfter2017
 	return &cfg
 }
 
@@ -53,8 +53,8 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, signedOut fun
 	if !s.deps.Clients.Admit(from) {
 		return problem.New(problem.Connections, "")
 	}
-	session := &legacySession{
-		session: session{server: s, user: User{SignedOut: signedOut}, legacy: true, unlimited: from.Unlimited},
+	session := &session2017{
+		session: session{server: s, user: User{SignedOut: signedOut}, is2017: true, unlimited: from.Unlimited},
 		leave:   leave,
 	}
 	var refused error
@@ -89,7 +89,7 @@ func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	h.session.cfg = h.session.server.legacyCfg
+	h.session.cfg = h.session.server.cfg2017
 	h.session.saturated = nil
 	return &joiningConn{Conn: nc, session: h.session, join: h.join}, brw, nil
 }
@@ -111,7 +111,7 @@ func (c *joiningConn) Write(p []byte) (int, error) {
 }
 
 // start makes the upgraded connection a session.
-func (s *legacySession) start(ws *websocket.Conn) {
+func (s *session2017) start(ws *websocket.Conn) {
 	s.attach(ws)
 	switch {
 	case !s.server.addSession(&s.session):
@@ -124,7 +124,7 @@ func (s *legacySession) start(ws *websocket.Conn) {
 
 // read drops incoming messages until the session ends.
 // As in session.read, a new goroutine takes over when the stack has grown.
-func (s *legacySession) read() {
+func (s *session2017) read() {
 	for {
 		pong, err := s.wait()
 		if err == nil && !pong {
@@ -142,7 +142,7 @@ func (s *legacySession) read() {
 }
 
 // drop reads one message to its end.
-func (s *legacySession) drop() error {
+func (s *session2017) drop() error {
 	_, r, err := s.ws.NextReader()
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (s *legacySession) drop() error {
 }
 
 // end closes the session after a read error and unregisters it.
-func (s *legacySession) end(err error) {
+func (s *session2017) end(err error) {
 	code := s.readFailed(err)
 	s.shut()
 	s.server.metrics.closed(s.endedWith(code))

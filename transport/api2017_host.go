@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// LegacyHost gives the 2017 API what it needs from the server. It implements place2017.Host.
-type LegacyHost struct {
+// Host2017 gives the 2017 API what it needs from the server. It implements place2017.Host.
+type Host2017 struct {
 	auth       *auth.Authenticator
 	access     *access
 	adminToken *adminToken
@@ -31,7 +31,7 @@ type LegacyHost struct {
 }
 
 // Visitor returns the person behind a request. Their user ID is "" without a valid token.
-func (h *LegacyHost) Visitor(r *http.Request) *auth.Player {
+func (h *Host2017) Visitor(r *http.Request) *auth.Player {
 	who, err := h.auth.Identifier.Identify(r)
 	if err != nil {
 		who = auth.Identity{}
@@ -40,12 +40,12 @@ func (h *LegacyHost) Visitor(r *http.Request) *auth.Player {
 }
 
 // NamesOf returns the names of users. After an error, IDs stand in for those that it could not read.
-func (h *LegacyHost) NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
+func (h *Host2017) NamesOf(ctx context.Context, users []board.UserID) (map[board.UserID]board.Name, error) {
 	return h.names.NamesOf(ctx, users)
 }
 
 // Upgrade turns a request into a websocket that only listens, or answers why it cannot. See ws.Server.Serve2017.
-func (h *LegacyHost) Upgrade(
+func (h *Host2017) Upgrade(
 	w http.ResponseWriter,
 	r *http.Request,
 	join func(conn wire.Conn, handshake wire.Prepared),
@@ -57,11 +57,11 @@ func (h *LegacyHost) Upgrade(
 }
 
 // Auth names how people sign in.
-func (h *LegacyHost) Auth() string { return string(h.auth.Mode()) }
+func (h *Host2017) Auth() string { return string(h.auth.Mode()) }
 
 // Operator reports whether a request has the admin token, and returns the name that the operator has given.
 // wait is positive after too many wrong tokens. A user's valid token does not count as wrong.
-func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Duration) {
+func (h *Host2017) Operator(r *http.Request) (by string, ok bool, wait time.Duration) {
 	token, bearer := auth.CutBearer(r.Header.Get("Authorization"))
 	if !bearer {
 		return "", false, 0
@@ -83,23 +83,23 @@ func (h *LegacyHost) Operator(r *http.Request) (by string, ok bool, wait time.Du
 }
 
 // Secure reports whether the client uses TLS, to this node or to a proxy.
-func (h *LegacyHost) Secure(r *http.Request) bool { return h.urls.Secure(r) }
+func (h *Host2017) Secure(r *http.Request) bool { return h.urls.Secure(r) }
 
 // AllowedOrigin reports whether an origin may read responses (CORS).
-func (h *LegacyHost) AllowedOrigin(r *http.Request, from string) bool {
+func (h *Host2017) AllowedOrigin(r *http.Request, from string) bool {
 	return h.origins.Trusts(from, r.Host)
 }
 
 // BasePath returns the prefix of all public paths, such as "/board", or "".
-func (h *LegacyHost) BasePath() string { return h.urls.BasePath }
+func (h *Host2017) BasePath() string { return h.urls.BasePath }
 
 // Draining reports whether the node refuses placements because it is stopping.
 // It is false while other nodes can take them, but Upgrade still refuses new sessions.
-func (h *LegacyHost) Draining() bool { return h.health.refusesPlacements() }
+func (h *Host2017) Draining() bool { return h.health.refusesPlacements() }
 
 // ServePage serves the page with inline scripts in its head. A new visitor gets an identity first.
 // scripts returns the scripts for a user, as pairs of an element ID (or "") and a source.
-func (h *LegacyHost) ServePage(w http.ResponseWriter, r *http.Request, scripts func(*auth.Player) [][2]string) {
+func (h *Host2017) ServePage(w http.ResponseWriter, r *http.Request, scripts func(*auth.Player) [][2]string) {
 	visitor := h.Visitor(r)
 	newcomer := h.auth.Anonymous.Welcome(w, r)
 	if newcomer.User != "" {
