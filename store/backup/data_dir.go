@@ -142,8 +142,7 @@ func (d DataDir) rename(from, to string) error {
 	return d.sync()
 }
 
-// checkUnused returns store.ErrLocked if a process has the board open. Older versions of placed lock only the board,
-// not the data directory.
+// checkUnused returns store.ErrLocked if a process has the board open, even without the data directory's lock.
 func (d DataDir) checkUnused() error {
 	if !exists(d.Board()) {
 		return nil
