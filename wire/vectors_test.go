@@ -96,7 +96,8 @@ func TestGoldenCooldowns(t *testing.T) {
 		for version := 1; version <= len(cooldowns)+1; version++ {
 			since := min(version, len(cooldowns)) // an unknown version has the newest cooldown
 			shortest := slices.Min(cooldowns[since-1:])
-			v.Placements = append(v.Placements, placementCase{uint64(version), i64(at), i64(shortest), i64(at + shortest)})
+			placement := placementCase{uint64(version), i64(at), i64(shortest), i64(at + shortest)}
+			v.Placements = append(v.Placements, placement)
 		}
 		list = append(list, v)
 	}

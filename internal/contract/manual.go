@@ -17,7 +17,8 @@ const manualCommit = "817c29e"
 var (
 	benchPages  = []string{"bench/README.md", "bench/RESULTS.md"}
 	placedPages = []string{
-		"README.md", "docs/*.md", "docs/openapi.yaml", "examples/**", "deploy/prometheus/alerts.yml", "deploy/grafana/*.json",
+		"README.md", "docs/*.md", "docs/openapi.yaml", "examples/**",
+		"deploy/prometheus/alerts.yml", "deploy/grafana/*.json",
 	}
 )
 

@@ -13,7 +13,8 @@ import (
 const hexDigitsMax = 80
 
 // TestReleasedProtocols: clients still understand the websocket and the live feed.
-// The tests of wire/ check its golden files against the code, but can also rewrite them. This list keeps the promised bytes.
+// The tests of wire/ check its golden files against the code, but can also rewrite them.
+// This list keeps the promised bytes.
 func TestReleasedProtocols(t *testing.T) {
 	var lines []string
 	for _, file := range []string{"golden.json", "seconds.json"} {
