@@ -242,7 +242,7 @@ func openGroups(t testing.TB, registry *people.Service) *groups.Service {
 	var reservations groups.Reservations
 	service := groups.Open(groups.Config{
 		Store: mem.New(), Log: slog.New(slog.DiscardHandler),
-		Level: registry.Level, Erasures: registry.Erasures, Moderation: registry.Hiding,
+		Erasures: registry.Erasures, Moderation: registry.Hiding,
 		Reserve: func(_ context.Context, request board.ReserveRequest) (board.Reservation, error) {
 			return reservations.Reserve(request, time.Now().UnixMilli()), nil
 		},

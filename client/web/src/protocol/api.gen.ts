@@ -314,7 +314,7 @@ export type BlockedNames = {
     readonly more: boolean;
 };
 export type BlockedWords = {
-    /** @description The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have this ID, and send their version as `base`. Nodes of 0.6.0 and older leave it out. */
+    /** @description The `blocked_words_id` of these words. Before you save an edited list, check that the settings still have this ID, and send their version as `base`. */
     readonly id?: string;
     readonly text: string;
 };
@@ -519,7 +519,7 @@ export type HistoryItem = {
 export type Me = {
     /** @description Empty: not signed in, and the rest is missing or 0. */
     readonly user: string;
-    /** @description Opaque. It outlasts a rename, and differs between users. New after 0.6.0. */
+    /** @description Opaque. It outlasts a rename, and differs between users. */
     readonly identity?: string;
     readonly display_name?: DisplayName;
     readonly anonymous: boolean;
@@ -679,7 +679,7 @@ export type Painters = {
     readonly examined?: number;
     /** @description The largest groups, largest first. Only on the first page of a list without q, network and joining times. */
     readonly groups?: readonly PainterGroup[];
-    /** @description The node has applied colour, joined_since or joined_until. Releases up to 0.3.0 ignore them. */
+    /** @description The node has applied colour, joined_since or joined_until. */
     readonly narrowed?: boolean;
 };
 export type Parties = {
@@ -931,8 +931,6 @@ export type ModeratorUndo = {
     readonly reports: number;
     /** @description Decisions about groups. */
     readonly groups?: number;
-    /** @description Decisions about groups that stay, because their undo waits until an upgrade is finished. */
-    readonly groups_waiting?: number;
     /** @description In a preview, the tiles that would change. */
     readonly tiles: number;
     /** @description In a preview, the finished events that would change or are left out. */
@@ -957,7 +955,7 @@ export type Report = {
     readonly text: string;
     /** @description The first of the reporters. */
     readonly reporter: string;
-    /** @description The first players who reported it. Entries of the log from before 0.4.0 have none. */
+    /** @description The first players who reported it. Entries in the log of an old board may have none. */
     readonly reporters?: readonly string[];
     /** @description A line "reason: text" for each of the first 30 merged reports that said something new. */
     readonly later?: string;
@@ -1209,27 +1207,17 @@ export type Fault = {
     /** @description Completes a sentence whose subject is the machine. */
     readonly detail: string;
 };
-export type UpgradeFinish = {
-    readonly by?: string;
-    readonly why?: Why;
-};
 export type UpgradeReport = {
-    /** @description The highest feature level that was used on the board. */
+    /** @description The board's format number. A release that does not know it cannot open the board. */
     readonly level: number;
-    /** @description The oldest release that can open the board, such as 0.3.0. */
-    readonly oldest_release?: string;
-    /** @description The release at whose level the operator holds the board. Absent without a hold. */
-    readonly held_for?: string;
-    /** @description The features that are refused because of older nodes or a hold. Absent if there are none. */
-    readonly waiting?: readonly string[];
-    /** @description What they wait for, and what to do. */
+    /** @description Why a newer format still waits, and what to do. Absent once the board has the newest format. */
     readonly reason?: string;
 };
 export type NodeReport = {
     /** @description Where other nodes reach it. */
     readonly address: string;
     readonly incarnation: string;
-    /** @description The version of its program, or "v0.2.0 or older" if the node announces none. */
+    /** @description The version of its program. */
     readonly version?: string;
     /** @description It may own shards and regions. */
     readonly serving: boolean;
@@ -1410,7 +1398,7 @@ export type Problem = {
     readonly newest?: SettingsRecord;
     /** @description With network: when newcomers may join from it again. */
     readonly closed_until_ms?: number;
-    /** @description With refused: the request needs a feature that waits until an upgrade is finished. */
+    /** @description With refused: the request needs a newer format of the board, which waits until all nodes are upgraded. */
     readonly upgrading?: boolean;
     /** @description With name_taken: the name only looks like somebody else's. */
     readonly similar?: boolean;
