@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,198 +19,210 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
-// upgradeScenarios replace nodes of an earlier release one by one.
-// Players come through a load balancer, and newcomers keep taking names.
+// upgradeScenarios bring this build together with nodes of earlier releases.
 var upgradeScenarios = []scenario{
-	{name: "rolling upgrade", run: fromPreviousRelease.onCassandra},
-	{name: "rolling upgrade with edges", run: fromPreviousRelease.withEdges},
-	{name: "rolling upgrade from 0.5.0", run: fromRelease050.onCassandra},
-	{name: "rolling upgrade from 0.5.0 with edges", run: fromRelease050.withEdges},
-	{name: "rolling upgrade from 0.4.0", run: fromRelease040.onCassandra},
-	{name: "rolling upgrade from 0.4.0 with edges", run: fromRelease040.withEdges},
-	{name: "rolling upgrade from 0.3.0", run: fromRelease030.onCassandra},
-	{name: "rolling upgrade from 0.3.0 with edges", run: fromRelease030.withEdges},
-	{name: "rolling upgrade from 0.2.0", run: fromRelease020.onCassandra},
-	{name: "rolling upgrade from 0.2.0 with edges", run: fromRelease020.withEdges},
+	{name: "short rolling upgrade", short: true, run: upgrade{held: true}.onCassandra},
+	{name: "short rolling upgrade with edges", short: true, run: upgrade{}.withEdges},
+	{name: "rolling upgrade", run: upgrade{crowded: true}.onCassandra},
+	{name: "rolling upgrade of a held board", run: upgrade{crowded: true, held: true}.onCassandra},
+	{name: "rolling upgrade with edges", run: upgrade{crowded: true}.withEdges},
+	{name: "older node stops the upgrade", short: true, run: olderNodeStopsTheUpgrade},
+	{name: "older node stays out", run: olderNodeStaysOut},
+	{name: "older edge stays out", run: olderEdgeStaysOut},
 }
 
-// upgrade is a rolling upgrade from a release to this build.
-type upgrade struct {
-	from string // the release's number
-	// lacksRenames is set if the release lacks renames and saved turns, which the scenario uses. It cannot come back afterwards.
-	lacksRenames bool
-}
+// earlierRelease is a version of placed, and the commit that it is built from.
+type earlierRelease struct{ number, commit string }
 
 var (
-	fromPreviousRelease = upgrade{from: "0.6.0"}
-	fromRelease050      = upgrade{from: "0.5.0"}
-	fromRelease040      = upgrade{from: "0.4.0"}
-	fromRelease030      = upgrade{from: "0.3.0"}
-	fromRelease020      = upgrade{from: "0.2.0", lacksRenames: true}
+	previousRelease = earlierRelease{"0.7.0", "817c29e"} // may share a cluster with this build
+	olderRelease    = earlierRelease{"0.6.0", "cf648e2"} // may not
 )
 
-const (
-	// upgradeUsers place once per upgradeCooldown and upgradePause, which makes 333 placements a second.
-	upgradeUsers, upgradeCooldown = 417, time.Second
-	// upgradePause covers the margin that a new owner adds to a cooldown. Within it, 0.4.0 and older may answer "busy" instead of "cooldown".
-	upgradePause     = user.MaxClockSkewMs * time.Millisecond
-	newcomerEvery    = 500 * time.Millisecond
-	healthCheckEvery = 50 * time.Millisecond
-)
-
-var upgradeFlags = []string{"--width", "300", "--height", "250", "--cooldown", upgradeCooldown.String(), "--drain-notice", "500ms"}
+// previousFormat is the newest format that previousRelease knows. The first upgraded node raises the board to it.
+const previousFormat = 5
 
 // releasesMu keeps tests from building the same release at once.
 var releasesMu sync.Mutex
 
-// releasedBinary returns the program of a release. It builds the commit that CHANGELOG.md names from git's history.
-// PLACED_SYSTEM_RELEASES may name a folder of built programs instead, such as placed-0.3.0.
-func releasedBinary(t *testing.T, version string) string {
+// binary returns the release's program, which it builds from git's history. Without that history, it skips the test.
+// PLACED_SYSTEM_RELEASES may name a folder of built programs instead, such as placed-0.7.0.
+func (r earlierRelease) binary(t *testing.T) string {
 	t.Helper()
 	releasesMu.Lock()
 	defer releasesMu.Unlock()
-	program := filepath.Join(cmp.Or(os.Getenv("PLACED_SYSTEM_RELEASES"), binaries), "placed-"+version)
+	program := filepath.Join(cmp.Or(os.Getenv("PLACED_SYSTEM_RELEASES"), binaries), "placed-"+r.number)
 	if _, err := os.Stat(program); err == nil {
 		return program
 	}
-	title := regexp.MustCompile(`(?m)^## ` + regexp.QuoteMeta(version) + ` \(commit (\w+)\)$`)
-	entry := title.FindStringSubmatch(readFile(t, "../CHANGELOG.md"))
-	if entry == nil {
-		t.Fatalf("CHANGELOG.md names no commit for %s", version)
+	if out, err := exec.CommandContext(t.Context(), "git", "cat-file", "-e", r.commit).CombinedOutput(); err != nil {
+		t.Skipf("git lacks %s: %v. Fetch the whole history, or set PLACED_SYSTEM_RELEASES\n%s", r.number, err, out)
 	}
 	const script = `git -C .. archive "$1" | tar -x -C "$2" && go build -C "$2" -o "$3" ./cmd/placed`
-	build := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", entry[1], t.TempDir(), program)
+	build := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", r.commit, t.TempDir(), program)
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v. Fetch git's whole history, or set PLACED_SYSTEM_RELEASES\n%s", version, err, out)
+		t.Fatalf("build %s: %v\n%s", r.number, err, out)
 	}
 	return program
 }
 
-func (u upgrade) onCassandra(tr *trial) {
-	previous := releasedBinary(tr.t, u.from)
-	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, binary: func() (string, error) { return previous, nil }})
-	refusal := "a board of level 5" // on Cassandra, a new name raises the level
-	if u.lacksRenames {
-		refusal = "has format 102"
+// storedFormat returns the board's format, as a node of an earlier release reports it.
+func (n *node) storedFormat() int {
+	n.t.Helper()
+	var report struct{ Upgrade struct{ Level *int } }
+	n.ctl(&report, "cluster", "status")
+	if report.Upgrade.Level == nil {
+		n.t.Fatal("the status lacks the board's level")
 	}
-	tr.upgradeAll(u, refusal)
-	tr.checkNoneFailed()
+	return *report.Upgrade.Level
+}
+
+// upgrade replaces the nodes of previousRelease one by one.
+// Players come through a load balancer, and newcomers keep taking names.
+type upgrade struct {
+	// crowded makes crowdedUsers place. On Cassandra, none of them may be refused, so the cores must be idle.
+	crowded bool
+	// held starts a board on Cassandra with a hold, which keeps it in the oldest format.
+	// Without a hold, the first name raises such a board to previousFormat.
+	held bool
+}
+
+const (
+	// crowdedUsers place once per upgradeCooldown, which makes 333 placements a second.
+	crowdedUsers, upgradeCooldown = 333, time.Second
+
+	newcomerEvery    = 500 * time.Millisecond
+	healthCheckEvery = 50 * time.Millisecond
+)
+
+var upgradeFlags = []string{
+	"--width", "300", "--height", "250", "--cooldown", upgradeCooldown.String(), "--drain-notice", "500ms",
+}
+
+func (u upgrade) onCassandra(tr *trial) {
+	previous := previousRelease.binary(tr.t)
+	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, configure: func(i int, n *node) {
+		n.binary = previous
+		if u.held && i == 0 {
+			n.env = append(n.env, "PLACED_HOLD_LEVEL=0.2.0")
+		}
+	}})
+	first := tr.cluster.nodes[0]
+	first.env = tr.cluster.nodes[1].env // the hold is stored now, and this build refuses to start with one
+	crowd := u.startPlayers(tr)
+	if u.held {
+		tr.checkOldFormat(first)
+	} else {
+		tr.awaitPreviousFormat(first)
+	}
+	tr.upgradeAll(crowd)
+	if u.crowded {
+		tr.checkNoneFailed()
+	}
 }
 
 // withEdges allows refusals, because nobody can place while the owner restarts.
 func (u upgrade) withEdges(tr *trial) {
-	previous := releasedBinary(tr.t, u.from)
-	o := newOwner(tr.t, upgradeFlags...)
-	tr.cluster = &testCluster{t: tr.t, nodes: []*node{o.node}}
-	for range 2 { // at a fixed address, an upgraded edge replaces the old one at once
-		tr.cluster.nodes = append(tr.cluster.nodes, newEdge(tr.t, o.remote, "--remote-listen", testport.System.Free(tr.t), "--drain-notice", "500ms"))
-	}
-	for _, n := range tr.cluster.nodes {
-		n.binary = previous
-		n.start()
-	}
-	o.awaitEdges(2)
-	refusal := ""
-	if u.lacksRenames {
-		refusal = "install the same version on both"
-	}
-	tr.upgradeAll(u, refusal)
+	o := tr.startOwnerWithEdges(previousRelease.binary(tr.t), 2)
+	crowd := u.startPlayers(tr)
+	tr.checkOldFormat(o.node)
+	tr.upgradeAll(crowd)
 }
 
-// upgradeAll upgrades the cluster's nodes in order, and goes back once on the way. Then it uses a feature,
-// and starts the earlier release again. That has to serve, or to fail with refusal unless that is "".
-func (tr *trial) upgradeAll(u upgrade, refusal string) {
-	nodes := tr.cluster.nodes
-	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary
+// startOwnerWithEdges starts the trial's cluster, whose nodes all run the same program.
+func (tr *trial) startOwnerWithEdges(binary string, edges int) *owner {
+	o := newOwner(tr.t, upgradeFlags...)
+	tr.cluster = &testCluster{t: tr.t, nodes: []*node{o.node}}
+	for range edges { // at a fixed address, an upgraded edge replaces the old one at once
+		edge := newEdge(tr.t, o.remote, "--remote-listen", testport.System.Free(tr.t), "--drain-notice", "500ms")
+		tr.cluster.nodes = append(tr.cluster.nodes, edge)
+	}
+	for _, n := range tr.cluster.nodes {
+		n.binary = binary
+		n.start()
+	}
+	o.awaitEdges(edges)
+	return o
+}
+
+// startPlayers starts the storm and the newcomers. It returns when some newcomers have their names.
+func (u upgrade) startPlayers(tr *trial) *newcomers {
 	balancer, l := tr.startBalancer(), validLoad()
-	l.users, l.pause, l.contested = upgradeUsers, upgradePause, 0
+	l.contested = 0
+	if u.crowded {
+		l.users = crowdedUsers
+	}
 	tr.stormOn([]*node{balancer}, l)
 	crowd := tr.startNewcomers(balancer)
+	crowd.checkNext()
+	return crowd
+}
+
+// checkOldFormat checks on a node of an earlier release that the board still needs a migration.
+func (tr *trial) checkOldFormat(old *node) {
+	tr.t.Helper()
+	if format := old.storedFormat(); format >= previousFormat {
+		tr.t.Fatalf("the board has format %d already, so no node would migrate it", format)
+	}
+}
+
+// awaitPreviousFormat waits until a node of previousRelease knows that the board has previousFormat.
+func (tr *trial) awaitPreviousFormat(old *node) {
+	tr.t.Helper()
+	eventually(tr.t, waitTimeout, "the format to rise", func() bool { return old.storedFormat() == previousFormat })
+}
+
+// upgradeAll upgrades the cluster's nodes in order. The first node goes back to previousRelease once on the way.
+func (tr *trial) upgradeAll(crowd *newcomers) {
+	nodes := tr.cluster.nodes
+	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary
 	began, accepted := time.Now(), tr.storm.recorder.acceptances()
 
 	tr.replace(first, placedBinary, crowd)
-	if u.lacksRenames {
-		tr.checkFeaturesWait(first, u.from)
-	} else {
-		tr.checkOldFeaturesWork(first, last)
-	}
+	tr.awaitPreviousFormat(last)
+	tr.checkRenames(first, last)
 	tr.checkSettingsSurvive(first, last)
 	tr.replace(first, previous, crowd)
 	for _, n := range nodes {
 		tr.replace(n, placedBinary, crowd)
 	}
+
 	rate := float64(tr.storm.recorder.acceptances()-accepted) / time.Since(began).Seconds()
 	crowd.stop()
-	crowd.checkOn(nodes[:1], len(crowd.named))
-	tr.note("%.0f placements a second. The longest that a player was refused: %v. %d newcomers got their names, the slowest after %v.",
-		rate, tr.longestRefusal(began), len(crowd.named), crowd.longest.Round(time.Millisecond))
+	crowd.check(crowd.named)
+	tr.note("%.0f placements a second. The longest that a player was refused: %v.", rate, tr.longestRefusal(began))
+	tr.note("%d newcomers got their names, the slowest after %v.", len(crowd.named), crowd.longest.Round(time.Millisecond))
 
-	eventually(tr.t, waitTimeout, "a rename to be allowed", func() bool {
-		_, err := first.admin().Rename(tr.t.Context(), "newcomer 0", "renamed", "")
-		return err == nil
-	})
-	if first.status().Store == "cassandra" {
-		eventually(tr.t, waitTimeout, "a new name to raise the level", func() bool {
-			_, err := first.api().Login(tr.t.Context(), fmt.Sprint("late ", time.Now().UnixMilli()))
-			return err == nil && first.status().Upgrade.Level == 5
-		})
-	}
-	last.stop()
-	last.binary = previous
-	if refusal != "" {
-		last.checkStartFails(refusal)
-		last.binary = placedBinary
-	}
-	last.start()
-	tr.awaitName(last, crowd.tokenOf("newcomer 0"), "renamed")
+	first.ctl(nil, "people", "rename", crowd.named[0].name, "renamed") // a name from before the upgrade
+	tr.awaitName(last, crowd.named[0].token, "renamed")
 	tr.finish()
 }
 
-// replace restarts a node with another program, and waits until players and newcomers have used the cluster for a while.
+// replace restarts a node with another program. It returns when players and newcomers have used the cluster again.
 func (tr *trial) replace(n *node, binary string, crowd *newcomers) {
 	tr.t.Helper()
-	release := filepath.Base(binary)
+	program := filepath.Base(binary)
 	if binary == placedBinary {
-		release = "this build"
+		program = "this build"
 	}
-	endFault := tr.fault("node %d restarts with %s", tr.number(n), release)
+	endFault := tr.fault("node %d restarts with %s", tr.number(n), program)
 	n.stop()
 	n.binary = binary
 	n.start()
 	endFault()
 	tr.storm.awaitEveryone()
-	tr.storm.awaitAccepted(2 * upgradeUsers)
-	crowd.checkOn(tr.cluster.nodes, 3)
+	tr.storm.awaitAccepted(2 * len(tr.storm.users))
+	crowd.checkNext()
 }
 
-// checkFeaturesWait checks that features wait for the two old nodes, which run that version.
-func (tr *trial) checkFeaturesWait(upgraded *node, version string) {
+// checkRenames checks that each release reads the names that the other has written.
+func (tr *trial) checkRenames(upgraded, old *node) {
 	tr.t.Helper()
-	status, _, _ := upgraded.tryCtl("cluster", "status")
-	_, refusal, _ := upgraded.tryCtl("people", "rename", "newcomer 0", "renamed")
-	tr.t.Log("\n" + status + refusal)
-	if !strings.Contains(status, "cannot be turned on yet") || strings.Count(refusal, version) != 2 {
-		tr.t.Errorf("the status and the refusal must name both old nodes")
-	}
-	if _, refusal, _ := upgraded.tryCtl("settings", "set", "--saved-turns", "2"); !strings.Contains(refusal, version) {
-		tr.t.Errorf("saved turns must wait for the old nodes, got %q", refusal)
-	}
-}
-
-// checkOldFeaturesWork checks that a feature of both releases works at once in a mixed cluster, and that each release reads what the other wrote.
-func (tr *trial) checkOldFeaturesWork(upgraded, old *node) {
-	tr.t.Helper()
-	eventually(tr.t, waitTimeout, "renames not to wait", func() bool { // a node that starts alone waits for older ones
-		var report board.ClusterReport
-		upgraded.ctl(&report, "cluster", "status")
-		return !slices.Contains(report.Upgrade.Waiting, "renames")
-	})
 	status, token := old.claim("Ann", "")
 	if status != http.StatusOK {
 		tr.t.Fatalf("the old node answers a claim with %d", status)
@@ -230,7 +241,7 @@ func (tr *trial) awaitName(n *node, token, name string) {
 	})
 }
 
-// checkSettingsSurvive checks that an old node keeps a setting, even if it does not know it.
+// checkSettingsSurvive checks that each release keeps the settings that the other has written.
 func (tr *trial) checkSettingsSurvive(upgraded, old *node) {
 	tr.t.Helper()
 	titled := upgraded.set("--title", "Spring")
@@ -242,7 +253,7 @@ func (tr *trial) checkSettingsSurvive(upgraded, old *node) {
 	})
 }
 
-// longestRefusal returns the longest time since began that a user went without an accepted placement, apart from their cooldown and pause.
+// longestRefusal returns the longest time since began that a user went without an accepted placement, apart from their cooldown.
 func (tr *trial) longestRefusal(began time.Time) (longest time.Duration) {
 	accepted := map[board.UserID][]time.Duration{}
 	for userID, p := range tr.storm.recorder.All {
@@ -253,7 +264,7 @@ func (tr *trial) longestRefusal(began time.Time) (longest time.Duration) {
 	for _, times := range accepted {
 		slices.Sort(times)
 		for i := range len(times) - 1 {
-			longest = max(longest, times[i+1]-times[i]-upgradeCooldown-upgradePause)
+			longest = max(longest, times[i+1]-times[i]-upgradeCooldown)
 		}
 	}
 	return longest.Round(time.Millisecond)
@@ -337,6 +348,9 @@ func (c *newcomers) race(balancer *node, name string) {
 		})
 	}
 	both.Wait()
+	if c.tr.t.Context().Err() != nil {
+		return // the test has failed before
+	}
 	if slices.Sort(statuses[:]); statuses != [2]int{http.StatusOK, http.StatusConflict} {
 		c.tr.t.Errorf("two visitors who asked for %q got %v", name, statuses)
 		return
@@ -346,22 +360,26 @@ func (c *newcomers) race(balancer *node, name string) {
 	c.named, c.longest = append(c.named, namedPlayer{name, cmp.Or(tokens[:]...)}), max(c.longest, time.Since(began))
 }
 
-// tokenOf returns the token of the newcomer who got a name.
-func (c *newcomers) tokenOf(name string) string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.named[slices.IndexFunc(c.named, func(p namedPlayer) bool { return p.name == name })].token
+// checkNext waits for three more newcomers, and checks their names.
+func (c *newcomers) checkNext() {
+	c.tr.t.Helper()
+	named := func() []namedPlayer {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.named
+	}
+	before := len(named())
+	eventually(c.tr.t, waitTimeout, "newcomers to get names", func() bool { return len(named()) >= before+3 })
+	c.check(named()[before:])
 }
 
-// checkOn checks that every node knows the latest count newcomers by their names.
-func (c *newcomers) checkOn(nodes []*node, count int) {
+// check checks that every node knows the players by their names.
+func (c *newcomers) check(players []namedPlayer) {
 	c.tr.t.Helper()
-	c.mu.Lock()
-	latest := c.named[max(0, len(c.named)-count):]
-	c.mu.Unlock()
-	for _, p := range latest {
-		for _, n := range nodes {
-			if me := n.fetch(http.MethodGet, "/api/v1/me", p.token); !strings.Contains(string(me.body), `"user":"`+p.name+`"`) {
+	for _, p := range players {
+		for _, n := range c.tr.cluster.nodes {
+			me := n.fetch(http.MethodGet, "/api/v1/me", p.token)
+			if !strings.Contains(string(me.body), `"user":"`+p.name+`"`) {
 				c.tr.t.Errorf("node %d does not know %q: %d %s", c.tr.number(n), p.name, me.status, me.body)
 			}
 		}

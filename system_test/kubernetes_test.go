@@ -33,7 +33,8 @@ var kubernetesScenarios = []scenario{
 
 const (
 	cassandraService = "cassandra"
-	podUsers         = 60 // each places once per upgradeCooldown and upgradePause
+	podUsers         = 60 // each places once per upgradeCooldown and podPause
+	podPause         = 250 * time.Millisecond
 	viewerEvery      = 200 * time.Millisecond
 )
 
@@ -77,7 +78,7 @@ func startKubernetes(tr *trial) *kubernetes {
 	}
 	k.pods[0].set("--cooldown", upgradeCooldown.String())
 	k.stormOn([]*node{k.ingress}, workload{
-		users: podUsers, area: board.Rect{Width: 1000, Height: 1000}, colours: 16, likePages: true, pause: upgradePause,
+		users: podUsers, area: board.Rect{Width: 1000, Height: 1000}, colours: 16, likePages: true, pause: podPause,
 	})
 	k.awaitCleanStatus()
 	return k

@@ -258,10 +258,10 @@ func (s *site) runPreviousRelease() func() {
 	s.alert = "PlacedVersionsDiffer"
 	s.isNamed = func(r board.ClusterReport) bool {
 		return slices.ContainsFunc(r.Members, func(m board.NodeReport) bool {
-			return s.isFaulty(m.Address) && strings.Contains(m.Version, fromPreviousRelease.from)
+			return s.isFaulty(m.Address) && strings.Contains(m.Version, previousRelease.number)
 		})
 	}
-	binary := releasedBinary(s.t, fromPreviousRelease.from)
+	binary := previousRelease.binary(s.t)
 	return s.reconfigure(func(n *node) { n.binary = binary })
 }
 
