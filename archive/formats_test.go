@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/store/mem"
 )
 
@@ -245,10 +246,39 @@ func TestCompressedHistories(t *testing.T) {
 	}
 }
 
-func TestWindows1252Names(t *testing.T) {
-	good, bad, err := readRows(t, testfile.Temp(t, "history.csv", Header2017+"\n1,Jos\xe9,9,2,11\n2,José,9,2,11\n3,Ren\xe9,9,2,11\n"))
-	if err != nil || len(good) != 2 || good[0].User != "José" || good[1].User != "René" || len(bad) != 1 || !strings.Contains(bad[0], ":3: some letters") {
-		t.Fatalf("got %+v, %q, %v", good, bad, err)
+// A guess at the encoding would import Jiří as "Jiøí", and skipping his rows would lose his tiles.
+func TestOtherEncodingsAreRefused(t *testing.T) {
+	late := Header2017 + "\n" + strings.Repeat("1,Ann,9,2,11\n", 10_000)
+	for name, c := range map[string]struct{ content, where string }{
+		"Czech in Windows-1250":   {Header2017 + "\n1,Ann,9,2,11\n2,Ji\xf8\xed,9,2,11\n", "history.csv:3: "},
+		"Turkish in Windows-1254": {late + "2,Ay\xfee,9,2,11\n", "history.csv:10002: "},
+		"behind a mark of UTF-8":  {"\ufeff" + Header2017 + "\n1,Jos\xe9,9,2,11\n", "history.csv:2: "},
+		"UTF-16 without a mark":   {toUTF16(late)[2:], "history.csv: "},
+	} {
+		_, _, err := readRows(t, testfile.Temp(t, "history.csv", c.content))
+		if !errors.Is(err, textfile.ErrEncoding) || !strings.Contains(err.Error(), c.where) {
+			t.Errorf("%s: got %v, want a refusal at %q", name, err, c.where)
+		}
+	}
+}
+
+// Names keep their letters, also if the first accent comes late in the file.
+func TestNamesWithAccents(t *testing.T) {
+	const plainRows = 10_000
+	text := Header2017 + "\n" + strings.Repeat("1,Ann,9,2,11\n", plainRows) + "2,Jiří,9,2,11\n3,Ayşe,9,2,11"
+	for name, content := range map[string]string{
+		"UTF-8":                text,
+		"Excel's CSV UTF-8":    "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
+		"UTF-16":               toUTF16(text),
+		"UTF-16 of an old Mac": toUTF16(strings.ReplaceAll(text, "\n", "\r")),
+	} {
+		good, bad, err := readRows(t, testfile.Temp(t, "history.csv", content))
+		if err != nil || len(bad) > 0 || len(good) != plainRows+2 {
+			t.Fatalf("%s: got %d rows, %q, %v", name, len(good), bad, err)
+		}
+		if last := good[plainRows:]; last[0].User != "Jiří" || last[1].User != "Ayşe" {
+			t.Errorf("%s: got %+v", name, last)
+		}
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -36,7 +35,7 @@ type Reader struct {
 	input     countingReader
 	unpackers []io.Closer
 	lines     *bufio.Reader
-	encoding  textfile.Encoding // detected at the first non-ASCII character; "" until then
+	lineEnd   byte // '\n', or the '\r' of old Macs
 	parser    *parser
 	header    header
 	clock     logClock // of a Pxls log
@@ -99,13 +98,8 @@ func (r *Reader) open(member int, layout *Layout) error {
 	if err != nil {
 		return err
 	}
-	r.lines, r.clock.back.Path = content, r.path
-	if head, _ := r.lines.Peek(headBytes); needsDecoding(head) {
-		r.lines = bufio.NewReaderSize(textfile.NewReader(r.lines), readBytes)
-	}
-	if mark, _ := r.lines.Peek(len(utf8BOM)); string(mark) == utf8BOM {
-		_, _ = r.lines.Discard(len(utf8BOM)) // it is in the buffer
-	}
+	r.lines = bufio.NewReaderSize(textfile.NewReader(content), readBytes)
+	r.clock.back.Path = r.path
 	head, err := r.lines.Peek(headBytes)
 	if len(head) == 0 {
 		if errors.Is(err, io.EOF) {
@@ -113,7 +107,11 @@ func (r *Reader) open(member int, layout *Layout) error {
 		}
 		return err
 	}
-	header, err := detectHeader(string(head))
+	r.lineEnd = '\n'
+	if !bytes.Contains(head, []byte("\n")) {
+		r.lineEnd = '\r'
+	}
+	header, err := detectHeader(strings.ReplaceAll(string(head), string(r.lineEnd), "\n"))
 	if err != nil {
 		return cmp.Or(unsupported(head), err)
 	}
@@ -128,19 +126,6 @@ func (r *Reader) open(member int, layout *Layout) error {
 	}
 	r.header, r.parser = header, newParser(header.columns, *layout)
 	return nil
-}
-
-// utf8BOM is the byte order mark that Windows puts before UTF-8.
-const utf8BOM = "\ufeff"
-
-// needsDecoding reports whether a file is in UTF-16, or has the line ends of old Macs. The rest is decoded row by row.
-func needsDecoding(head []byte) bool {
-	if len(head) < 2 {
-		return false
-	}
-	mark := string(head[:2])
-	return mark == "\xff\xfe" || mark == "\xfe\xff" || (head[0] == 0) != (head[1] == 0) ||
-		bytes.IndexByte(head, '\r') >= 0 && bytes.IndexByte(head, '\n') < 0
 }
 
 // Shape returns the file's shape.
@@ -172,12 +157,11 @@ func (r *Reader) Next(row *Row) error {
 		if err != nil && !errors.Is(err, errLineTooLong) {
 			return fmt.Errorf("archive: %s: after line %d: %w", r.path, r.line, err)
 		}
-		var text string
-		if err == nil {
-			text, err = r.decode(line)
+		if !utf8.Valid(line) { // skipping such rows would lose everybody whose name has an accent
+			return fmt.Errorf("archive: %s:%d: %w", r.path, r.line, textfile.ErrEncoding)
 		}
 		if err == nil {
-			fields, err = splitRow(text, r.header.separator, r.fields[:0])
+			fields, err = splitRow(string(line), r.header.separator, r.fields[:0])
 		}
 		if err != nil {
 			return &RowError{File: r.path, Line: r.line, Err: err}
@@ -201,57 +185,19 @@ func (r *Reader) Next(row *Row) error {
 	return nil
 }
 
-// decode returns a line in UTF-8. All lines of a file have one encoding, which the first non-ASCII character
-// determines.
-func (r *Reader) decode(line []byte) (string, error) {
-	text := string(line)
-	if isASCII(line) {
-		return text, nil
-	}
-	valid := utf8.ValidString(text)
-	if valid && r.encoding != textfile.Windows1252 {
-		r.encoding = textfile.UTF8
-		return text, nil
-	}
-	if valid || r.encoding == textfile.UTF8 {
-		return "", textfile.ErrEncoding
-	}
-	decoded, err := io.ReadAll(textfile.NewReader(bytes.NewReader(line)))
-	if err != nil {
-		return "", textfile.ErrEncoding
-	}
-	r.encoding = textfile.Windows1252
-	return string(decoded), nil
-}
-
-func isASCII(line []byte) bool {
-	const highBits = 0x8080808080808080
-	for ; len(line) >= 8; line = line[8:] {
-		if binary.LittleEndian.Uint64(line)&highBits != 0 {
-			return false
-		}
-	}
-	for _, b := range line {
-		if b >= utf8.RuneSelf {
-			return false
-		}
-	}
-	return true
-}
-
 var errLineTooLong = fmt.Errorf("longer than %d bytes", LineBytesMax)
 
 // nextLine returns the next line without its line ending, valid until the next call. A line that is too long is skipped
 // with errLineTooLong.
 func (r *Reader) nextLine() ([]byte, error) {
-	line, err := r.lines.ReadSlice('\n')
+	line, err := r.lines.ReadSlice(r.lineEnd)
 	if err != nil && (!errors.Is(err, io.EOF) || len(line) == 0) && !errors.Is(err, bufio.ErrBufferFull) {
 		return nil, err
 	}
 	r.line++
 	long := len(line) > LineBytesMax+2
 	for errors.Is(err, bufio.ErrBufferFull) {
-		_, err = r.lines.ReadSlice('\n')
+		_, err = r.lines.ReadSlice(r.lineEnd)
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) && !errors.Is(err, io.EOF) {
 			return nil, err
 		}

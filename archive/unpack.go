@@ -139,7 +139,7 @@ func unsupported(head []byte) error {
 		}
 	}
 	if bytes.IndexByte(head, 0) >= 0 {
-		return textfile.ErrNoText
+		return textfile.ErrEncoding
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func TestEventKeepsItsName(t *testing.T) {
 	owner.settings("set", "--logo", noisyPNG(t, 1))
 	edge := serve(t, "--edge-of", remote)
 	wantContains(t, edge.mustCtl("settings", "get").stdout, "First")
-	set := edge.settings("set", "--title", title, "--rules-file", tempFile(t, "rules.txt", "Caf\xe9 <i>\r\n\r\nNo bots\r\n"),
+	set := edge.settings("set", "--title", title, "--rules-file", tempFile(t, "rules.txt", "\ufeffCafé <i>\r\n\r\nNo bots\r\n"),
 		"--link", "Chat=https://example.org/?a=b", "--logo", noisyPNG(t, 2))
 	wantEvent := func(s *testNode) {
 		t.Helper()
@@ -92,6 +92,9 @@ func TestHostsFiles(t *testing.T) {
 
 	host.desk("POST", "/attachments/logo", `<svg onload="alert(1)"/>`).want(422, "export it as PNG")
 	host.desk("POST", "/attachments/rules", "PK\x03\x04\x00\x00").want(422, "not plain text")
+	host.desk("POST", "/attachments/rules", "Ay\xfee").want(422, "UTF-8")
+	host.desk("POST", "/attachments/blocked_words", "Ji\xf8\xed").want(422, "in Excel: CSV UTF-8")
+	host.desk("POST", "/palette/parse", "#FFFFFF b\xedl\xe1\n#000000\n").want(422, "line 1", "in Excel: CSV UTF-8")
 	host.desk("POST", "/attachments/links", `[{"label":"Win","url":"javascript:alert(1)"}]`).want(422, "link 1", "not a web or mail address")
 	rules := decodeReply[struct{ ID string }](host.desk("POST", "/attachments/rules", `[{"label":"Win","url":"javascript:alert(1)"}]`).want(200))
 	host.change(fmt.Sprintf(`"patch":{"links_id":%q}`, rules.ID)).want(422, "links_id", "unknown")

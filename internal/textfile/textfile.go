@@ -1,14 +1,15 @@
-// Package textfile reads text files as people save them: in UTF-8, UTF-16 or Windows-1252, with or without a byte order mark,
-// and with the line ends of any system. Callers get UTF-8 without a mark, and lines that end in "\n". Begin with Reader.
+// Package textfile reads the text files that people give to placed. Text is UTF-8, or UTF-16 with a byte order mark.
+// Other files are refused, because a guess at their encoding would garble names. Begin with Decode.
 package textfile
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -17,112 +18,72 @@ import (
 // BytesMax is the size of the largest file that ReadFile accepts.
 const BytesMax = 16 << 20
 
-// Encoding names how a file was saved.
-type Encoding string
+// ErrEncoding says that a file is in another encoding, or is not text at all.
+var ErrEncoding = errors.New("this is not text in UTF-8: save it as UTF-8 (in Excel: CSV UTF-8)")
 
-// The encodings that a Reader understands.
-const (
-	UTF8        Encoding = "UTF-8"
-	UTF16       Encoding = "UTF-16"
-	Windows1252 Encoding = "Windows-1252"
-)
-
-// Errors of text that cannot be read. Their messages say what to do.
-var (
-	ErrNoText   = errors.New("this is not a text file: save a spreadsheet as CSV")
-	ErrEncoding = errors.New("some letters are neither UTF-8 nor Windows-1252: save the file as UTF-8")
-)
-
-// Reader reads a stream of text of any length.
-type Reader struct {
-	source  *bufio.Reader
-	text    io.Reader // nil before the first Read
-	marked  Encoding  // the encoding detected from the first bytes, or ""
-	decoder decoder
+// NewReader removes a stream's byte order mark, and converts UTF-16 to UTF-8. The caller checks that the result is text.
+func NewReader(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// NewReader returns a Reader of r. It reads nothing yet.
-func NewReader(r io.Reader) *Reader { return &Reader{source: bufio.NewReader(r)} }
+var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
-// Read implements io.Reader. An error that wraps ErrNoText or ErrEncoding names the line.
-func (r *Reader) Read(p []byte) (int, error) {
-	if r.text == nil {
-		if err := r.open(); err != nil {
-			return 0, err
+// Decode returns a file's text in UTF-8, without a byte order mark, and with "\n" as the only line end.
+// If the content is not text, the error wraps ErrEncoding and names the line.
+func Decode(content []byte) ([]byte, error) {
+	decoded, err := io.ReadAll(NewReader(bytes.NewReader(content)))
+	if err != nil {
+		return nil, err
+	}
+	text := lineEnds.Replace(string(decoded))
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		// A zero is valid UTF-8, but it shows a binary file, or UTF-16 without its mark.
+		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
+			return nil, fmt.Errorf("line %d: %w", number, ErrEncoding)
 		}
 	}
-	return r.text.Read(p)
+	return []byte(text), nil
 }
 
-// Encoding returns the encoding of the text read so far. Text that has only ASCII letters counts as UTF-8.
-func (r *Reader) Encoding() Encoding {
-	switch {
-	case r.marked != "":
-		return r.marked
-	case r.decoder.windows1252:
-		return Windows1252
-	}
-	return UTF8
-}
-
-// open chooses the encoding by the first bytes: a byte order mark, or the zero that UTF-16 has beside an ASCII letter.
-func (r *Reader) open() error {
-	head, err := r.source.Peek(2)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	source := io.Reader(r.source)
-	utf16 := func(order unicode.Endianness) {
-		r.marked, r.decoder.utf8 = UTF16, true
-		source = transform.NewReader(r.source, unicode.UTF16(order, unicode.UseBOM).NewDecoder())
-	}
-	switch {
-	case len(head) < 2:
-	case string(head) == "\xff\xfe", head[0] != 0 && head[1] == 0:
-		utf16(unicode.LittleEndian)
-	case string(head) == "\xfe\xff", head[0] == 0 && head[1] != 0:
-		utf16(unicode.BigEndian)
-	default:
-		if mark, _ := r.source.Peek(3); string(mark) == "\xef\xbb\xbf" {
-			r.marked, r.decoder.utf8 = UTF8, true
-			_, _ = r.source.Discard(3) // they are in the buffer
-		}
-	}
-	r.text = transform.NewReader(source, &r.decoder)
-	return nil
-}
-
-// ReadFile returns the text of a file of at most BytesMax, and how it was saved. Errors name the file.
-func ReadFile(path string) ([]byte, Encoding, error) {
+// ReadFile returns the text of a file of at most BytesMax, decoded by Decode. Errors name the file.
+func ReadFile(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	defer file.Close()
-	limited := &io.LimitedReader{R: file, N: BytesMax + 1}
-	r := NewReader(limited)
-	text, err := io.ReadAll(r)
-	if limited.N == 0 { // count the file's bytes, because decoding can shorten the text
-		err = fmt.Errorf("the file has more than %d MiB", BytesMax>>20)
-	}
+	content, err := io.ReadAll(io.LimitReader(file, BytesMax+1))
 	if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", path, err)
+		return nil, err
 	}
-	return text, r.Encoding(), nil
+	if len(content) > BytesMax {
+		return nil, fmt.Errorf("%s: the file has more than %d MiB", path, BytesMax>>20)
+	}
+	text, err := Decode(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return text, nil
 }
 
-// DecodeBOM decodes a key or password that a program on Windows has saved with a byte order mark. It returns other content as it is,
-// because a secret may have any bytes.
+// DecodeBOM decodes a key or password that a program on Windows has saved with a byte order mark. It returns other
+// content as it is, because a secret may have any bytes.
+//
+// Its results must never change: another session key would sign everybody out, and another passphrase locks a backup.
 func DecodeBOM(content []byte) ([]byte, error) {
-	utf8 := bytes.HasPrefix(content, []byte("\xef\xbb\xbf"))
-	utf16 := len(content) >= 4 && (string(content[:2]) == "\xff\xfe" && content[3] == 0 || string(content[:2]) == "\xfe\xff" && content[2] == 0)
-	if !utf8 && !utf16 {
+	isUTF8 := bytes.HasPrefix(content, []byte("\xef\xbb\xbf"))
+	// Random bytes may begin like the mark of UTF-16, so a Latin letter must follow it.
+	isLittleEndian := len(content) >= 4 && string(content[:2]) == "\xff\xfe" && content[3] == 0
+	isBigEndian := len(content) >= 4 && string(content[:2]) == "\xfe\xff" && content[2] == 0
+	if !isUTF8 && !isLittleEndian && !isBigEndian {
 		return content, nil
 	}
-	return io.ReadAll(NewReader(bytes.NewReader(content)))
+	return Decode(content)
 }
 
-// ReadSecret returns the content of a file with a key, token or password, decoded by DecodeBOM.
+// ReadSecret returns the content of a file with a key, certificate, token or password, decoded by DecodeBOM.
 func ReadSecret(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {

@@ -24,6 +24,7 @@ func TrimValue(value string) string {
 }
 
 // TrimBlank removes the spaces, line ends, byte order marks and zero-width spaces around a text.
+// Passphrases and stored blocked words are read with it, so its results must never change.
 func TrimBlank(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 }

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -94,7 +93,7 @@ var otherLineBreaks = strings.NewReplacer("\v", "\n", "\f", "\n", "\u2028", "\n"
 
 // plainText decodes a text file. ok is false for any other file.
 func plainText(file []byte) (text string, ok bool) {
-	decoded, err := io.ReadAll(textfile.NewReader(bytes.NewReader(file)))
+	decoded, err := textfile.Decode(file)
 	if err != nil || bytes.HasPrefix(decoded, []byte(`{\rtf`)) || bytes.HasPrefix(decoded, []byte("%PDF-")) {
 		return "", false
 	}
@@ -104,7 +103,7 @@ func plainText(file []byte) (text string, ok bool) {
 func cleanRules(file []byte) ([]byte, error) {
 	text, ok := plainText(file)
 	if !ok {
-		return nil, errors.New("the rules are not plain text: save them as a .txt file in UTF-8")
+		return nil, errors.New("the rules are not plain text in UTF-8: save them as a .txt file in UTF-8")
 	}
 	text = strings.TrimSpace(text)
 	return []byte(text), board.CheckRules(text)
@@ -113,7 +112,7 @@ func cleanRules(file []byte) ([]byte, error) {
 func cleanBlockedWords(file []byte) ([]byte, error) {
 	text, ok := plainText(file)
 	if !ok {
-		return nil, errors.New("the blocked words are not plain text: save them as a .txt file in UTF-8")
+		return nil, errors.New("the blocked words are not plain text in UTF-8: save them as UTF-8 (in Excel: CSV UTF-8)")
 	}
 	list, err := names.ParseBlocklist(text)
 	if err != nil {

@@ -95,7 +95,7 @@ func (s Source) Load() ([]*Receiver, error) {
 	if err := secretfile.Check(s.File, secretfile.Group); err != nil {
 		return nil, fmt.Errorf("--webhooks-file: %w", err)
 	}
-	text, _, err := textfile.ReadFile(s.File)
+	text, err := textfile.ReadFile(s.File)
 	if err != nil {
 		return nil, err
 	}

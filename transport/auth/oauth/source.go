@@ -27,7 +27,7 @@ func (s Source) Load() ([]*Provider, error) {
 	if err := secretfile.Check(s.File, secretfile.Group); err != nil {
 		return nil, err
 	}
-	text, _, err := textfile.ReadFile(s.File)
+	text, err := textfile.ReadFile(s.File)
 	if err != nil {
 		return nil, err
 	}

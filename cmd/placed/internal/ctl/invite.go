@@ -16,7 +16,6 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/problem"
 )
@@ -44,9 +43,6 @@ func (c *inviteCreate) Run(ctx context.Context, root *Command, s *terminal.Strea
 	file, err := parse.NamesFile(c.NamesFrom)
 	if err != nil {
 		return terminal.UsageError(err)
-	}
-	if file.Encoding == textfile.Windows1252 {
-		fmt.Fprintf(s.Err, "%s is not UTF-8, so it was read as %s: check the accents in the names.\n", c.NamesFrom, file.Encoding)
 	}
 	if len(file.LeftOut) > 0 {
 		fmt.Fprintf(s.Err, "These lines of %s get no invite:\n  %s\n", c.NamesFrom, strings.Join(file.LeftOut, "\n  "))

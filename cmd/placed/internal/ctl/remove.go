@@ -161,7 +161,7 @@ func (c *removeCommand) request(now time.Time) (r client.RemovalRequest, err err
 func (c *removeCommand) users() (users []board.UserID, _ error) {
 	lines := c.Users
 	if c.UsersFrom != "" {
-		text, _, err := textfile.ReadFile(c.UsersFrom)
+		text, err := textfile.ReadFile(c.UsersFrom)
 		if err != nil {
 			return nil, fmt.Errorf("--users-from: %w", err)
 		}

@@ -17,9 +17,8 @@ const namesFileLinesMax = 2 * people.CountMax
 
 // Guests is the content of a file of names.
 type Guests struct {
-	Names    []string
-	LeftOut  []string // describes each line that is not a guest, such as a heading
-	Encoding textfile.Encoding
+	Names   []string
+	LeftOut []string // describes each line that is not a guest, such as a heading
 }
 
 // NamesFile reads names from a list with one per line, or from a table with headings. The path "" has no names.
@@ -27,7 +26,7 @@ func NamesFile(path string) (Guests, error) {
 	if path == "" {
 		return Guests{}, nil
 	}
-	text, encoding, err := textfile.ReadFile(path)
+	text, err := textfile.ReadFile(path)
 	if err != nil {
 		return Guests{}, err
 	}
@@ -35,7 +34,6 @@ func NamesFile(path string) (Guests, error) {
 	if err != nil {
 		return Guests{}, fmt.Errorf("%s: %w", path, err)
 	}
-	guests.Encoding = encoding
 	return guests, nil
 }
 

@@ -35,6 +35,7 @@ func TestNameLists(t *testing.T) {
 			"Dwayne \"The Rock\" Johnson\n\"Weird Al\" Yankovic\nBob ;)\nDavis, Jr., Sammy\nPlayer\n",
 			[]string{"Dwayne \"The Rock\" Johnson", "\"Weird Al\" Yankovic", "Bob ;)", "Davis, Jr., Sammy", "Player"},
 		},
+		"Czech and Turkish":      {"\ufeffname;class\r\nJiří;7\r\nAyşe;7\r\n", []string{"Jiří", "Ayşe"}},
 		"copied from a chat":     {"```csv\nname,table\nBob,3\n```\n", []string{"Bob"}},
 		"a row of sums":          {"name,mail,seats\nBob,b,3\nTotal,,3\n", []string{"Bob"}},
 		"a guest called Guest":   {"name\nGuest\nBob\n", []string{"Guest", "Bob"}},
@@ -51,7 +52,7 @@ func TestNameLists(t *testing.T) {
 	} {
 		path := testfile.Temp(t, "input", c.text)
 		got, err := NamesFile(path)
-		if err != nil || !slices.Equal(got.Names, c.want) || got.Encoding != textfile.UTF8 {
+		if err != nil || !slices.Equal(got.Names, c.want) {
 			t.Errorf("%s: %q, %v; want %q", name, got, err, c.want)
 		}
 	}
@@ -72,6 +73,7 @@ func TestAmbiguousNameLists(t *testing.T) {
 		"logins":                {"Username,Kind\nalee,Ann Lee\n", []string{"2 columns"}},
 		"a name on two lines":   {"name\n\"Ada\nLovelace\"\n", []string{"line 2", "one line"}},
 		"lost letters":          {"Ann\nJos\ufffd\n", []string{"line 2", "UTF-8"}},
+		"Czech in Windows-1250": {"Ann\nJi\xf8\xed\n", []string{"line 2", "in Excel: CSV UTF-8"}},
 		"a workbook":            {"PK\x03\x04\x00\x00", []string{"CSV"}},
 		"too long":              {"Ann\n" + strings.Repeat("x", 50) + "\n", []string{"in line 2", "remove 2"}},
 		"placed's own names":    {"operator\n", []string{"line 1", "only placed itself"}},

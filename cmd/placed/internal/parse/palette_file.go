@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"math"
 	"slices"
@@ -20,7 +19,7 @@ import (
 // PaletteFile reads the colours of a board from a file: JSON, the palette of a paint program, a table, or a plain list (docs/data.md).
 // An entry without a colour is an error, since it would turn tiles black. So is a file without entries.
 func PaletteFile(path string) ([]board.PaletteEntry, error) {
-	text, _, err := textfile.ReadFile(path)
+	text, err := textfile.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("palette: %w", err)
 	}
@@ -33,7 +32,7 @@ func PaletteFile(path string) ([]board.PaletteEntry, error) {
 
 // Palette is PaletteFile for the content of a file.
 func Palette(file []byte) ([]board.PaletteEntry, error) {
-	text, err := io.ReadAll(textfile.NewReader(bytes.NewReader(file)))
+	text, err := textfile.Decode(file)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ type PxlsInfo struct {
 
 // PxlsInfoFile reads the /info of a Pxls site. It also reads any other palette, as PaletteFile does.
 func PxlsInfoFile(path string) (PxlsInfo, error) {
-	text, _, err := textfile.ReadFile(path)
+	text, err := textfile.ReadFile(path)
 	if err != nil {
 		return PxlsInfo{}, fmt.Errorf("palette: %w", err)
 	}
