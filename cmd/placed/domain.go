@@ -122,7 +122,7 @@ func (c *serveCommand) domainConfig() (domain.Config, error) {
 		}
 	}
 	if c.AcmeCA != "" {
-		roots, err := textfile.ReadPEM(c.AcmeCA)
+		roots, err := textfile.ReadSecret(c.AcmeCA)
 		if err != nil {
 			return config, fmt.Errorf("--acme-ca: %w", err)
 		}

@@ -5,48 +5,24 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
-	"regexp"
 )
 
-var (
-	lineBreak = regexp.MustCompile(`(\r\n?|\n|^)[ \t\x{feff}]*`)
-	encrypted = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
-)
-
-// CleanPEM removes what would make package pem skip a block silently: indentation, old Mac line ends, and what joining files leaves
-// between blocks.
-func CleanPEM(text []byte) []byte {
-	text = bytes.ReplaceAll(text, []byte("----------BEGIN"), []byte("-----\n-----BEGIN"))
-	return lineBreak.ReplaceAll(text, []byte("\n"))
-}
-
-// ReadPEM returns the text of a file of certificates or keys, ready for package pem.
-func ReadPEM(path string) ([]byte, error) {
-	text, err := ReadSecret(path)
-	if err != nil {
-		return nil, err
-	}
-	if bytes.HasPrefix(text, []byte("\x30\x82")) {
-		return nil, fmt.Errorf("%s is in a binary format (DER or PKCS #12): convert it to PEM with openssl", path)
-	}
-	return CleanPEM(text), nil
-}
-
-// ReadKeyPair is like tls.LoadX509KeyPair, but reads the files with ReadPEM.
+// ReadKeyPair is like tls.LoadX509KeyPair, but also reads files that have a byte order mark.
 func ReadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
-	cert, err := ReadPEM(certFile)
+	cert, err := ReadSecret(certFile)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	key, err := ReadPEM(keyFile)
+	key, err := ReadSecret(keyFile)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
 	pair, err := tls.X509KeyPair(cert, key)
-	if err != nil && encrypted.Match(key) {
-		err = errors.New("the key has a password: remove it with openssl pkey")
+	// Package pem skips a malformed block. A chain that lost a certificate would fail only later, in some browsers.
+	if err == nil && len(pair.Certificate) < bytes.Count(cert, []byte("-----BEGIN CERTIFICATE-----")) {
+		const format = "%s has a malformed certificate: begin a line with each -----BEGIN, and indent nothing"
+		return tls.Certificate{}, fmt.Errorf(format, certFile)
 	}
 	return pair, err
 }
@@ -64,7 +40,7 @@ func ReadChain(certFile, keyFile string) (pair tls.Certificate, chain []*x509.Ce
 
 // ReadCertificates returns the certificates of a file of authorities, at least one. Like x509.CertPool, it skips what it cannot parse.
 func ReadCertificates(path string) (certificates []*x509.Certificate, err error) {
-	text, err := ReadPEM(path)
+	text, err := ReadSecret(path)
 	if err != nil {
 		return nil, err
 	}

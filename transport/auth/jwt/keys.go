@@ -97,7 +97,7 @@ func readKeyFile(path string) ([]byte, error) {
 
 // parsePublic reads a public key, or that of a certificate.
 func parsePublic(content []byte) (crypto.PublicKey, error) {
-	block, _ := pem.Decode(textfile.CleanPEM(content))
+	block, _ := pem.Decode(content)
 	if block == nil {
 		return nil, errors.New("no PEM block")
 	}

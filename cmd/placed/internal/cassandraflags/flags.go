@@ -69,7 +69,7 @@ func (f *Flags) CassandraConfig(log *slog.Logger, metrics prometheus.Registerer)
 	c.Consistency, c.SerialConsistency = f.CassandraConsistency, f.CassandraSerialConsistency
 	c.TLS = f.CassandraTLS || f.CassandraCA != ""
 	c.TLSCAFile, c.TLSCertFile, c.TLSKeyFile, c.TLSServerName = f.CassandraCA, f.CassandraCert, f.CassandraKey, f.CassandraServerName
-	c.ReadPEM, c.Log, c.Metrics = textfile.ReadPEM, log, metrics
+	c.ReadPEM, c.Log, c.Metrics = textfile.ReadSecret, log, metrics
 	var err error
 	if c.Username, c.Password, err = f.CassandraCredentials(); err != nil {
 		return c, err

@@ -33,7 +33,7 @@ func (f AdminTrust) client(host string) (*http.Client, error) {
 	if f.AdminCA == "" {
 		return nil, nil
 	}
-	content, err := textfile.ReadPEM(f.AdminCA)
+	content, err := textfile.ReadSecret(f.AdminCA)
 	if err != nil {
 		return nil, fmt.Errorf("--admin-ca: %w", err)
 	}
