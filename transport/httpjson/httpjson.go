@@ -13,7 +13,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -68,12 +67,27 @@ func DecodeStrict(body []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(body))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(v); err != nil {
-		return problem.New(problem.BadRequest, strings.TrimPrefix(textfile.ExplainJSON(body, err).Error(), "json: "))
+		return problem.New(problem.BadRequest, detailOf(err))
 	}
 	if _, err := dec.Token(); err != io.EOF {
 		return problem.New(problem.BadRequest, "something follows the JSON value")
 	}
 	return nil
+}
+
+// detailOf words a decoder's error for a client, which knows nothing of our Go types.
+func detailOf(err error) string {
+	wrong, isWrongType := errors.AsType[*json.UnmarshalTypeError](err)
+	switch {
+	case isWrongType && wrong.Field == "":
+		return "the body has the wrong type (found: " + wrong.Value + ")"
+	case isWrongType:
+		field := wrong.Field[strings.LastIndex(wrong.Field, ".")+1:] // the whole path also names embedded structs
+		return fmt.Sprintf("field %q has the wrong type (found: %s)", field, wrong.Value)
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return "the JSON ends too early"
+	}
+	return strings.TrimPrefix(err.Error(), "json: ")
 }
 
 // faultyName finds a field name that is duplicated or not in lower case. It leaves syntax errors to the decoder.

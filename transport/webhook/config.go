@@ -146,7 +146,7 @@ func decode(text []byte) (configs []Config, _ error) {
 		err = errors.New("a URL is the name of a field")
 	}
 	const example = `[{"url": "https://...", "events": ["reports"]}]`
-	return nil, fmt.Errorf("%w; write a JSON list like %s", textfile.ExplainJSON(text, err), example)
+	return nil, fmt.Errorf("invalid JSON: %w; write a JSON list like %s", err, example)
 }
 
 var validName = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)

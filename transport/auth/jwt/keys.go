@@ -189,7 +189,7 @@ func (c *Config) loadSet() ([]key, error) {
 		Kty  any               `json:"kty"` // of a single key
 	}
 	if err := json.Unmarshal(content, &set); err != nil {
-		return nil, fmt.Errorf("not a JSON Web Key Set: %w", textfile.ExplainJSON(content, err))
+		return nil, fmt.Errorf("not a JSON Web Key Set: %w", err)
 	}
 	if set.Keys == nil && set.Kty != nil {
 		set.Keys = []json.RawMessage{content}
@@ -202,7 +202,7 @@ func (c *Config) loadSet() ([]key, error) {
 	usable := 0
 	for i, text := range set.Keys {
 		var k jwk
-		err := textfile.ExplainJSON(text, json.Unmarshal(text, &k))
+		err := json.Unmarshal(text, &k)
 		if !c.isSigningKey(&k) { // also after an error: Unmarshal has read what it could
 			continue
 		}

@@ -12,8 +12,6 @@ import (
 	"slices"
 
 	"golang.org/x/oauth2"
-
-	"github.com/placed-board/placed/internal/textfile"
 )
 
 // Config describes one provider. The accounts file is a JSON list of these.
@@ -97,7 +95,7 @@ func Parse(text []byte) ([]*Provider, error) {
 	}
 	if err != nil {
 		const example = `[{"provider": "discord", "client_id": "...", "client_secret": "..."}]`
-		return nil, fmt.Errorf("%w; write a JSON list like %s", textfile.ExplainJSON(text, err), example)
+		return nil, fmt.Errorf("invalid JSON: %w; write a JSON list like %s", err, example)
 	}
 	if len(configs) == 0 {
 		return nil, errors.New("the list is empty: add a provider")

@@ -42,7 +42,7 @@ func Palette(file []byte) ([]board.PaletteEntry, error) {
 var errNoPalette = errors.New(`no colours in it: write a list like [{"name": "white", "rgb": "#FFFFFF"}]`)
 
 func parsePalette(text []byte) (palette []board.PaletteEntry, err error) {
-	// JSON may follow a comment or a Markdown fence, which the error then names.
+	// JSON behind a comment or a Markdown fence is refused, and not misread as a list of colours.
 	if bytes.IndexAny(bytes.TrimSpace(text), "[{/`") == 0 {
 		palette, err = paletteJSON(text)
 	} else {
@@ -57,8 +57,12 @@ func parsePalette(text []byte) (palette []board.PaletteEntry, err error) {
 // paletteJSON reads a list of entries, or a document that holds one: /api/v1/config, the /info of Pxls, or a palette of Lospec.
 func paletteJSON(text []byte) ([]board.PaletteEntry, error) {
 	var document any
-	if err := json.Unmarshal(text, &document); err != nil {
-		return nil, textfile.ExplainJSON(text, err)
+	err := json.Unmarshal(text, &document)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		err = fmt.Errorf("line %d: %w", 1+bytes.Count(text[:syntax.Offset], []byte("\n")), err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("invalid JSON: %w", err)
 	}
 	for _, key := range []string{"settings", "palette", "colors"} {
 		if object, ok := document.(map[string]any); ok && object[key] != nil {

@@ -141,18 +141,13 @@ func TestInvalidPalettes(t *testing.T) {
 	}
 }
 
-func TestMistakesInJSONAreNamed(t *testing.T) {
-	for text, want := range map[string]string{
-		"[{},\n]":          "line 2: JSON allows no comma before ]",
-		"// ours\n[]":      "line 1: JSON allows no comments",
-		"```json\n[]\n```": "line 1: this is a Markdown code block",
-		"[{“name”: 1}]":    "line 1: JSON needs straight double quotes",
-	} {
+func TestMistakesInJSONAreRefused(t *testing.T) {
+	for _, text := range []string{"[{},\n]", "// ours\n[]", "```json\n[]\n```", "[{“name”: 1}]"} {
 		_, paletteErr := parsePalette([]byte(text))
 		_, accountsErr := oauth.Parse([]byte(text))
 		for _, err := range []error{paletteErr, accountsErr} {
-			if err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("%q: %v, want %q", text, err, want)
+			if err == nil || !strings.Contains(err.Error(), "invalid JSON") {
+				t.Errorf("%q: %v, want invalid JSON", text, err)
 			}
 		}
 	}
