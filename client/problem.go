@@ -7,11 +7,11 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/retryafter"
 )
 
 // Problem is an error response from a node (application/problem+json). Every HTTP method of this package returns one,
@@ -102,7 +102,8 @@ func readProblem(resp *http.Response) *Problem {
 		p.Title = http.StatusText(resp.StatusCode)
 	}
 	if p.RetryAfterMs == 0 {
-		p.RetryAfterMs = retryAfterHeader(resp.Header).Milliseconds()
+		wait, _ := retryafter.Wait(resp.Header)
+		p.RetryAfterMs = wait.Milliseconds()
 	}
 	return p
 }
@@ -114,13 +115,4 @@ func wrapConflict(err error) error {
 		return fmt.Errorf("%w (%w)", board.ErrConflict, err)
 	}
 	return err
-}
-
-// retryAfterHeader reads a Retry-After header in seconds.
-func retryAfterHeader(h http.Header) time.Duration {
-	seconds, err := strconv.Atoi(h.Get("Retry-After"))
-	if err != nil || seconds < 0 {
-		return 0
-	}
-	return time.Duration(seconds) * time.Second
 }

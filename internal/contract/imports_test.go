@@ -36,7 +36,7 @@ var folderImports = map[string][]string{
 	"history":  {"internal", "store", "board"},
 	"store":    {"internal", "board"},
 	"internal": {"client", "wire", "board"},
-	"client":   {"internal/safefile", "wire", "board"},
+	"client":   {"internal/retryafter", "internal/safefile", "wire", "board"},
 	"wire":     {"board"},
 	"board":    {},
 	"docs":     {},

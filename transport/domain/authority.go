@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/mholt/acmez/v3/acme"
+
+	"github.com/placed-board/placed/internal/retryafter"
 )
 
 const (
@@ -58,7 +59,7 @@ func (ca *authority) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := ca.transport.RoundTrip(r)
 	if err == nil && response.StatusCode >= http.StatusBadRequest {
 		ca.notBefore = time.Time{}
-		if wait, ok := parseRetryAfter(response.Header); ok {
+		if wait, ok := retryafter.Wait(response.Header); ok {
 			ca.notBefore = time.Now().Add(wait)
 		}
 	}
@@ -102,14 +103,4 @@ func problemOf(err error) (acme.Problem, bool) {
 		return *pointer, true
 	}
 	return errors.AsType[acme.Problem](err)
-}
-
-// parseRetryAfter returns the wait in Retry-After, which is a number of seconds or a date.
-func parseRetryAfter(header http.Header) (wait time.Duration, ok bool) {
-	value := header.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second, true
-	}
-	at, err := http.ParseTime(value)
-	return time.Until(at), err == nil
 }

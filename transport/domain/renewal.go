@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"time"
+
+	"github.com/placed-board/placed/internal/retryafter"
 )
 
 // Bounds of the requests for ACME Renewal Information (ARI, RFC 9773).
@@ -78,7 +80,7 @@ func (a *advice) refresh(ctx context.Context, cfg Config) error {
 
 // adviceInterval returns the time until the next request.
 func adviceInterval(header http.Header) time.Duration {
-	wait, ok := parseRetryAfter(header)
+	wait, ok := retryafter.Wait(header)
 	if !ok {
 		return adviceEvery
 	}

@@ -9,10 +9,10 @@ import (
 	"io"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/placed-board/placed/internal/retryafter"
 	"github.com/placed-board/placed/internal/worker"
 )
 
@@ -115,21 +115,12 @@ func (r *Receiver) errorCode(body []byte) string {
 
 // askedWait returns the wait of Retry-After, or the time until Discord's exhausted quota is refilled.
 func askedWait(header http.Header) time.Duration {
-	seconds := func(name string) time.Duration {
-		n, err := strconv.ParseFloat(header.Get(name), 64)
-		if err != nil || !(n > 0) { // also for NaN
-			return 0
-		}
-		return time.Duration(min(n, retryAfterMax.Seconds()) * float64(time.Second))
-	}
-	wait := seconds("Retry-After")
-	if at, err := http.ParseTime(header.Get("Retry-After")); err == nil {
-		wait = min(time.Until(at), retryAfterMax)
-	}
+	wait, _ := retryafter.Wait(header)
 	if header.Get("X-RateLimit-Remaining") == "0" {
-		wait = max(wait, seconds("X-RateLimit-Reset-After"))
+		refill, _ := retryafter.Seconds(header.Get("X-RateLimit-Reset-After"))
+		wait = max(wait, refill)
 	}
-	return wait
+	return min(wait, retryAfterMax)
 }
 
 // send delivers a message with retries, and reports whether the receiver took it.

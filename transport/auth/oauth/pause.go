@@ -7,10 +7,10 @@ import (
 	"io"
 	"net/http"
 	"regexp"
-	"strconv"
 	"sync"
 	"time"
 
+	"github.com/placed-board/placed/internal/retryafter"
 	"github.com/placed-board/placed/internal/worker"
 )
 
@@ -83,7 +83,8 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			return response, nil
 		}
 		response.Body.Close()
-		wait, hasRetryAfter := retryAfter(response.Header)
+		wait, hasRetryAfter := retryafter.Wait(response.Header)
+		wait = min(max(wait, pauseMin), pauseMax)
 		scope := t.scopeOf(r, response)
 		canHold := hasRetryAfter && wait <= time.Until(giveUp)
 		switch {
@@ -94,7 +95,7 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 				return nil, r.Context().Err()
 			}
 		case scope == unknownScope || !hasRetryAfter:
-			return nil, &BusyError{Wait: max(wait, pauseMin), Reason: "the provider has answered " + response.Status}
+			return nil, &BusyError{Wait: wait, Reason: "the provider has answered " + response.Status}
 		default:
 			t.pause(wait)
 		}
@@ -110,7 +111,7 @@ func (t *pausingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // isLimit reports whether a response asks for fewer requests.
 func isLimit(response *http.Response) bool {
-	_, hasRetryAfter := retryAfter(response.Header)
+	_, hasRetryAfter := retryafter.Wait(response.Header)
 	status := response.StatusCode
 	return status == http.StatusTooManyRequests ||
 		status >= http.StatusBadRequest && hasRetryAfter ||
@@ -155,23 +156,4 @@ func (t *pausingTransport) scopeOf(r *http.Request, response *http.Response) lim
 		return everybody
 	}
 	return unknownScope
-}
-
-// retryAfter returns the wait in Retry-After, which is a number of seconds or a date.
-// It compares a date with the provider's own clock. The wait is between pauseMin and pauseMax.
-func retryAfter(header http.Header) (wait time.Duration, ok bool) {
-	value := header.Get("Retry-After")
-	if seconds, err := strconv.ParseFloat(value, 64); err == nil && seconds >= 0 {
-		seconds = min(seconds, pauseMax.Seconds()) // before the conversion, which could overflow
-		return max(time.Duration(seconds*float64(time.Second)), pauseMin), true
-	}
-	at, err := http.ParseTime(value)
-	if err != nil {
-		return 0, false
-	}
-	now, err := http.ParseTime(header.Get("Date"))
-	if err != nil {
-		now = time.Now()
-	}
-	return min(max(at.Sub(now), pauseMin), pauseMax), true
 }
