@@ -87,27 +87,15 @@ func (v *JWT) keyFor(t *jwt.Token) (any, error) {
 	}
 	id, named := t.Header["kid"].(string)
 	set := jwt.VerificationKeySet{}
-	whyNoKey := fmt.Errorf("no key has the id %.50q", id)
 	for _, k := range v.keys() {
-		switch {
-		case named && k.id != "" && k.id != id: // the token names another key
-		case k.err != nil:
-			whyNoKey = &unusableKeyError{k.err}
-		default:
+		if !named || k.id == "" || k.id == id {
 			set.Keys = append(set.Keys, k.value)
 		}
 	}
 	if len(set.Keys) == 0 {
-		return nil, whyNoKey
+		return nil, fmt.Errorf("no key has the id %.50q", id)
 	}
 	return set, nil
-}
-
-// unusableKeyError says that the provider has published the token's key in a form that cannot be used.
-type unusableKeyError struct{ err error }
-
-func (k *unusableKeyError) Error() string {
-	return "the token's key cannot be used here: " + k.err.Error()
 }
 
 // name returns the user's name from the configured claim.
@@ -133,9 +121,6 @@ func (v *JWT) refusal(parsed *jwt.Token, err error) *Refusal {
 	}
 	if !v.cfg.isAlgorithm(algorithm) {
 		return refuse(ReasonAlgorithm, "the token is not signed with %s", v.cfg.Algorithm)
-	}
-	if key, ok := errors.AsType[*unusableKeyError](err); ok {
-		return refuse(ReasonForged, "%v", key)
 	}
 	for _, c := range []struct {
 		is     error

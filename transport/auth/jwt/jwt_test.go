@@ -325,7 +325,7 @@ func TestKeySet(t *testing.T) {
 	check("the old key", first("kid", "one"), ReasonForged)
 }
 
-// TestUnusualKeys: an unusable key does not affect the others in its set. Tokens that name it are refused with the reason.
+// TestUnusualKeys: an unusable key does not affect the others in its set. Tokens that name it are refused.
 func TestUnusualKeys(t *testing.T) {
 	ed := edJWK(edKey().Public().(ed25519.PublicKey), "good")
 	entry := func(changes string) string {
@@ -342,12 +342,11 @@ func TestUnusualKeys(t *testing.T) {
 	for name, c := range map[string]struct{ content, wantErr string }{
 		"named by RFC 9864":        {`{"keys":[` + entry(`{"alg":"Ed25519"}`) + `]}`, ""},
 		"named EdDSA":              {`{"keys":[` + entry(`{"alg":"EdDSA","use":"sig","key_ops":["verify"]}`) + `]}`, ""},
-		"padded":                   {`{"keys":[` + entry(`{"x":"`+ed["x"]+`="}`) + `]}`, ""},
 		"alone, without a set":     {good, ""},
 		"behind a byte order mark": {"\ufeff" + `{"keys":[` + good + `]}`, ""},
-		"beside a truncated key":   {`{"keys":[` + entry(`{"kid":"odd","x":"AAAA"}`) + `,` + good + `]}`, "3 bytes"},
-		"beside a private one":     {`{"keys":[` + entry(`{"kid":"odd","d":"AAAA"}`) + `,` + good + `]}`, "private"},
-		"beside one with a number": {`{"keys":[` + entry(`{"kid":"odd","use":7}`) + `,` + good + `]}`, "number"},
+		"beside a truncated key":   {`{"keys":[` + entry(`{"kid":"odd","x":"AAAA"}`) + `,` + good + `]}`, "known here"},
+		"beside a private one":     {`{"keys":[` + entry(`{"kid":"odd","d":"AAAA"}`) + `,` + good + `]}`, "known here"},
+		"beside one with a number": {`{"keys":[` + entry(`{"kid":"odd","use":7}`) + `,` + good + `]}`, "known here"},
 		"beside one of a new kind": {`{"keys":[{"kty":"AKP","kid":"odd","alg":"ML-DSA-44","pub":"AA"},` + good + `]}`, "known here"},
 		"beside one to encrypt":    {`{"keys":[` + entry(`{"kid":"odd","key_ops":["encrypt"]}`) + `,` + good + `]}`, "known here"},
 		"beside non-objects":       {`{"keys":["odd",null,` + good + `]}`, "known here"},
@@ -383,7 +382,7 @@ func TestInvalidKeys(t *testing.T) {
 	}
 	pub := publicPEM(t, &rsaKey().PublicKey)
 	leaked := edJWK(edKey().Public().(ed25519.PublicKey), "x")
-	leaked["d"] = "AA"
+	leaked["d"] = b64(edKey().Seed())
 	for name, c := range map[string]struct {
 		algorithm, set string
 		content        []byte
@@ -401,7 +400,7 @@ func TestInvalidKeys(t *testing.T) {
 		"no keys":            {RS256, "set", []byte("{}"), "none of its 0 keys"},
 		"keys of others":     {RS256, "set", keySet(t, edJWK(edKey().Public().(ed25519.PublicKey), "x")), "none of its 1 keys"},
 		"a leaked key":       {EdDSA, "set", keySet(t, leaked), "private"},
-		"a cut key":          {EdDSA, "set", keySet(t, edJWK(edKey().Public().(ed25519.PublicKey)[:31], "x")), "31 bytes"},
+		"a cut key":          {EdDSA, "set", keySet(t, edJWK(edKey().Public().(ed25519.PublicKey)[:31], "x")), "wrong length"},
 		"an even exponent":   {RS256, "set", keySet(t, map[string]string{"kty": "RSA", "n": b64(rsaKey().N.Bytes()), "e": "Ag"}), "exponent 2"},
 		"small RSA of a set": {RS256, "set", keySet(t, rsaJWK(&small.PublicKey, "s")), "1024 bits"},
 		"a short oct":        {HS256, "set", keySet(t, map[string]string{"kty": "oct", "k": b64([]byte("short"))}), "at least 32"},

@@ -7,16 +7,15 @@ import (
 	"crypto/ed25519"
 	"crypto/rsa"
 	"crypto/x509"
-	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
-	"math/big"
 	"os"
 	"slices"
-	"strings"
+
+	"github.com/go-jose/go-jose/v4"
 
 	"github.com/placed-board/placed/internal/secretfile"
 	"github.com/placed-board/placed/internal/textfile"
@@ -28,7 +27,6 @@ var errPrivateKey = errors.New("a private key: give its public half, and keep th
 type key struct {
 	id    string // "" when it has none
 	value any
-	err   error // why a key of a set cannot be used; nil for all others
 }
 
 // loadKeys reads the configured keys; there is at least one, and each fits the algorithm.
@@ -122,12 +120,17 @@ func parsePublic(content []byte) (crypto.PublicKey, error) {
 func (c *Config) checkKey(public any) error {
 	switch k := public.(type) {
 	case *rsa.PublicKey:
+		if k.E%2 == 0 {
+			return fmt.Errorf("an RSA key with the even exponent %d", k.E)
+		}
 		if c.Algorithm == RS256 && k.N.BitLen() >= rsaBitsMin {
 			return nil
 		}
 		if c.Algorithm == RS256 {
 			return fmt.Errorf("an RSA key of %d bits, at least %d are needed", k.N.BitLen(), rsaBitsMin)
 		}
+	case *rsa.PrivateKey, ed25519.PrivateKey:
+		return errPrivateKey
 	case ed25519.PublicKey:
 		if c.Algorithm == EdDSA {
 			return nil
@@ -143,42 +146,14 @@ func (c *Config) checkKey(public any) error {
 	return fmt.Errorf("a key of type %T is not for %s", public, c.Algorithm)
 }
 
-// jwk is one entry of a JSON Web Key Set.
-type jwk struct {
-	Kty    string   `json:"kty"`
-	Kid    string   `json:"kid"`
-	Use    string   `json:"use"`
-	Alg    string   `json:"alg"`
-	KeyOps []string `json:"key_ops"`
-	Crv    string   `json:"crv"`
-	N      string   `json:"n"`
-	E      string   `json:"e"`
-	X      string   `json:"x"`
-	K      string   `json:"k"`
-	D      string   `json:"d"` // private: must not be there
-}
-
-// ktyOf is the type of key that an algorithm takes.
-var ktyOf = map[string]string{HS256: "oct", RS256: "RSA", EdDSA: "OKP"}
-
 // isAlgorithm reports whether a token's or a key's "alg" names the algorithm.
 // RFC 9864 calls EdDSA with Ed25519 keys "Ed25519".
 func (c *Config) isAlgorithm(alg string) bool {
 	return alg == c.Algorithm || c.Algorithm == EdDSA && alg == "Ed25519"
 }
 
-// isSigningKey reports whether the key is for signatures of the configured algorithm.
-func (c *Config) isSigningKey(k *jwk) bool {
-	rightType := k.Kty == ktyOf[c.Algorithm] && (k.Kty != "OKP" || k.Crv == "Ed25519")
-	rightAlgorithm := k.Alg == "" || c.isAlgorithm(k.Alg)
-	forSignatures := k.Use == "" || k.Use == "sig"
-	mayVerify := k.KeyOps == nil || slices.Contains(k.KeyOps, "verify")
-	return rightType && rightAlgorithm && forSignatures && mayVerify
-}
-
-// loadSet reads a JSON Web Key Set, or a single key. It skips keys for other purposes or algorithms.
-// An unusable key is an error only if no usable one remains (RFC 7517, section 5).
-// Tokens that name such a key are refused with the reason.
+// loadSet reads a JSON Web Key Set, or a single key. It skips the keys that it cannot use, and fails only if none
+// remains (RFC 7517, section 5). It decodes them one by one, so that a malformed key does not spoil the others.
 func (c *Config) loadSet() ([]key, error) {
 	content, err := readKeyFile(c.JWKSFile)
 	if err != nil {
@@ -198,31 +173,18 @@ func (c *Config) loadSet() ([]key, error) {
 		return nil, fmt.Errorf("%d keys, at most %d", len(set.Keys), keysMax)
 	}
 	var keys []key
-	var firstErr error // of the first key that cannot be used
-	usable := 0
+	var faults []error
 	for i, text := range set.Keys {
-		var k jwk
-		err := json.Unmarshal(text, &k)
-		if !c.isSigningKey(&k) { // also after an error: Unmarshal has read what it could
+		k, err := c.parseJWK(text)
+		if err != nil {
+			faults = append(faults, fmt.Errorf("key %d: %w", i+1, err))
 			continue
 		}
-		found := key{id: k.Kid}
-		if err == nil {
-			found.value, err = k.value()
-		}
-		if err == nil {
-			err = c.checkKey(found.value)
-		}
-		if err != nil {
-			found.err = fmt.Errorf("key %d (kid %q): %w", i+1, k.Kid, err)
-			firstErr = cmp.Or(firstErr, found.err)
-		} else {
-			usable++
-		}
-		keys = append(keys, found)
+		keys = append(keys, k)
 	}
-	if usable == 0 {
-		return nil, cmp.Or(firstErr, fmt.Errorf("none of its %d keys is for %s signatures", len(set.Keys), c.Algorithm))
+	if len(keys) == 0 {
+		none := fmt.Errorf("none of its %d keys can verify %s signatures", len(set.Keys), c.Algorithm)
+		return nil, errors.Join(none, errors.Join(faults...))
 	}
 	if c.Algorithm == HS256 {
 		return keys, secretfile.Check(c.JWKSFile, secretfile.Group)
@@ -230,41 +192,20 @@ func (c *Config) loadSet() ([]key, error) {
 	return keys, nil
 }
 
-// value decodes the key.
-func (k *jwk) value() (any, error) {
-	if k.D != "" {
-		return nil, errPrivateKey
+// parseJWK reads one JSON Web Key. It fails unless the key is for signatures of the configured algorithm.
+func (c *Config) parseJWK(text []byte) (key, error) {
+	var jwk jose.JSONWebKey
+	var allowed struct { // jose ignores this field
+		Operations []string `json:"key_ops"`
 	}
-	decode := func(name, text string) ([]byte, error) {
-		b, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
-		if err != nil || len(b) == 0 {
-			return nil, fmt.Errorf("%s is missing or not base64url", name)
-		}
-		return b, nil
+	if err := cmp.Or(json.Unmarshal(text, &jwk), json.Unmarshal(text, &allowed)); err != nil {
+		return key{}, err
 	}
-	switch k.Kty {
-	case "oct":
-		return decode("k", k.K)
-	case "OKP":
-		x, err := decode("x", k.X)
-		if err == nil && len(x) != ed25519.PublicKeySize {
-			err = fmt.Errorf("x has %d bytes, want %d", len(x), ed25519.PublicKeySize)
-		}
-		return ed25519.PublicKey(x), err
+	rightAlgorithm := jwk.Algorithm == "" || c.isAlgorithm(jwk.Algorithm)
+	forSignatures := jwk.Use == "" || jwk.Use == "sig"
+	mayVerify := allowed.Operations == nil || slices.Contains(allowed.Operations, "verify")
+	if !rightAlgorithm || !forSignatures || !mayVerify {
+		return key{}, errors.New("its alg, use or key_ops names another purpose")
 	}
-	// An RSA key has the modulus n and the exponent e.
-	const exponentBytesMax = 4
-	n, err := decode("n", k.N)
-	if err != nil {
-		return nil, err
-	}
-	e, err := decode("e", k.E)
-	if err != nil || len(e) > exponentBytesMax {
-		return nil, errors.New("e is missing or not a valid exponent")
-	}
-	exponent := int(new(big.Int).SetBytes(e).Int64())
-	if exponent < 3 || exponent%2 == 0 {
-		return nil, fmt.Errorf("exponent %d", exponent)
-	}
-	return &rsa.PublicKey{N: new(big.Int).SetBytes(n), E: exponent}, nil
+	return key{id: jwk.KeyID, value: jwk.Key}, c.checkKey(jwk.Key)
 }
