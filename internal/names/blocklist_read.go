@@ -78,19 +78,6 @@ func (w LeftOutWord) fault() error {
 	return fmt.Errorf("line %d: %q is not a word: remove it", w.Line, w.Text)
 }
 
-// OpenBlocklist reads a stored list. It skips what ParseBlocklist refuses, because earlier releases accepted more.
-func OpenBlocklist(stored string) (*Blocklist, error) {
-	lines, err := pasted.Lines(stored, wordLinesMax)
-	if err != nil {
-		return nil, err
-	}
-	var words []string
-	for _, line := range lines {
-		words = append(words, wordsIn(line.Text)...)
-	}
-	return NewBlocklist(slices.DeleteFunc(words, isEmptyWord)), nil
-}
-
 // ReadWords reads words that line breaks, commas, semicolons or tabs separate. In a table, it reads the given columns.
 // If columns is nil, it leaves out the columns of numbers and ratings.
 // It refuses only a list that exceeds one of the limits.

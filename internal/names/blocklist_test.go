@@ -2,6 +2,7 @@ package names
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -59,17 +60,14 @@ func TestBlocklistLimits(t *testing.T) {
 	}
 }
 
-// A stored list from an earlier release must block what its host meant, like a new one.
+// A stored list in the old form must block what its host meant, like a new one.
 func TestWordsBlockNoOrdinaryNames(t *testing.T) {
 	const text = "f***\n**ck\n* ant\n1. weasel\npéter\nバカ\nμαλάκας\n**toad**"
 	parsed, err := ParseBlocklist(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored, err := OpenBlocklist(text + "\n“-”")
-	if err != nil {
-		t.Fatal(err)
-	}
+	stored := OpenBlocklist(text + "\n“-”")
 	for name, want := range map[string]string{
 		"Fiona": "", "Tom F.": "", "Jack": "", "Grant": "", "Peter": "", "Petér": "", "ハカ": "", "パカ": "",
 		"F***": "f***", "Ant": "ant", "Weasel": "weasel", "PÉTER": "péter", "p.é.t.ë.r": "péter",
@@ -77,6 +75,32 @@ func TestWordsBlockNoOrdinaryNames(t *testing.T) {
 	} {
 		if parsed.Find(name) != want || stored.Find(name) != want {
 			t.Errorf("%q: got %q and %q, want %q", name, parsed.Find(name), stored.Find(name), want)
+		}
+	}
+}
+
+// The rules for pasted text must not change what a stored list blocks.
+func TestStoredWordsAreLiteral(t *testing.T) {
+	words := []string{"1. FC Rat", "“toad”", "* ant", "|newt|", "rat, toad"}
+	if got := OpenBlocklist(NewBlocklist(words).Stored()); !slices.Equal(got.words, words) {
+		t.Errorf("got %q, want %q", got.words, words)
+	}
+}
+
+// Releases 0.6.0 and 0.7.0 stored such lists, and 0.7.0 read these words from them.
+func TestOldListsKeepTheirWords(t *testing.T) {
+	for stored, want := range map[string]string{
+		"rat\nsea slug\n*toad*\nf***":         "rat,sea slug,*toad*,f***",
+		"1. rat\n2.Toad\n• newt\n* ant\n１．ばか": "rat,Toad,newt,ant,ばか",
+		"1. 2. 3. rat\n1.5\n-toad":            "3. rat,1.5,-toad",
+		"“rat”\n'toad'\n「ばか」\n«newt":          "rat,toad,ばか,newt",
+		"[\"rat\ntoad\"]":                     "rat,toad",
+		`["p\u00e9ter"]`:                      "péter",
+		"```txt\n|rat|toad|\n|-|-|\n```":      "rat,toad",
+		"rat；toad\u2028newt":                  "rat,toad,newt",
+	} {
+		if got := strings.Join(OpenBlocklist(stored).words, ","); got != want {
+			t.Errorf("%q: got %q, want %q", stored, got, want)
 		}
 	}
 }
@@ -140,7 +164,7 @@ func TestLongerNames(t *testing.T) {
 	}
 }
 
-// FuzzBlocklist checks that every list that is accepted opens again after it was stored.
+// FuzzBlocklist checks that every list that is accepted has the same words after it was stored.
 func FuzzBlocklist(f *testing.F) {
 	f.Add("1. rat\n• “péter*”\nf***", "Péter")
 	f.Add("word\trating\nrat\t1\ntoad\t2", "r4t")
@@ -149,9 +173,9 @@ func FuzzBlocklist(f *testing.F) {
 		if err != nil {
 			return
 		}
-		stored, err := OpenBlocklist(list.String())
-		if err != nil {
-			t.Fatal(err)
+		stored := OpenBlocklist(list.Stored())
+		if stored.String() != list.String() {
+			t.Fatalf("%q came back as %q", list, stored)
 		}
 		stored.Find(name)
 	})

@@ -121,7 +121,7 @@ func cleanBlockedWords(file []byte) ([]byte, error) {
 	if list.String() == "" {
 		return nil, errors.New("the list of blocked words is empty: write some, or remove it")
 	}
-	return []byte(list.String()), nil
+	return []byte(list.Stored()), nil
 }
 
 func cleanLinks(file []byte) ([]byte, error) {

@@ -68,10 +68,6 @@ func (f *Filter) ListWithID(ctx context.Context, id string) (*names.Blocklist, e
 	if err != nil {
 		return nil, fmt.Errorf("read the blocked words: %w", err)
 	}
-	list, err := names.OpenBlocklist(string(text))
-	if err != nil {
-		return nil, fmt.Errorf("parse the blocked words: %w", err)
-	}
-	f.id, f.list = id, list
-	return list, nil
+	f.id, f.list = id, names.OpenBlocklist(string(text))
+	return f.list, nil
 }
