@@ -20,7 +20,7 @@ const recordEvery = 10 * time.Second
 // It never changes: history.Corrections has what hosts have changed since.
 //
 // The job that ends the event decides the record, because the journals before that job are final. So a reader that finds
-// no row computes the same values. That covers a crash, and events that an older release has ended (ADR 0026).
+// no row computes the same values. That covers a crash, and old boards that have no such rows (ADR 0026).
 type record struct {
 	Number  int    `json:"number"`
 	StartMs int64  `json:"start_ms"`

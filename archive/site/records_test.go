@@ -24,7 +24,7 @@ const (
 	endMs         = 100
 )
 
-// endedBoard returns a board with one placement, and the job that ended its first event. Like 0.3.0, it stores no record.
+// endedBoard returns a board with one placement, and the job that ended its first event. It stores no record.
 func endedBoard(t *testing.T, versions ...version) store.Store {
 	w := storetest.NewWriter(t, mem.New())
 	for i, v := range versions {

@@ -39,7 +39,7 @@ func isKey(o Object) bool { return inKeyDir(o) && strings.HasSuffix(o.Name, keyS
 
 // newKey makes a key, and encrypts it with the passphrase.
 func newKey(passphrase string, workFactor int) (*key, error) {
-	//lint:ignore SA1019 Release 0.4.0 could not restore copies that have a post-quantum key.
+	//lint:ignore SA1019 A key's file is named after its public key, and a post-quantum one is too long for that.
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		return nil, err
