@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -174,6 +175,9 @@ func CheckAddress(address string) error {
 	}
 	if n, err := strconv.Atoi(port); err != nil || n < 0 || n > 65535 {
 		return fmt.Errorf("port %q is not within 0..65535", port)
+	}
+	if strings.Contains(address, " ") {
+		return errors.New("separate addresses with commas, and no spaces")
 	}
 	if len(address) > addressBytesMax {
 		return fmt.Errorf("longer than %d bytes", addressBytesMax)

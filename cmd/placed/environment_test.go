@@ -14,9 +14,9 @@ import (
 // TestVariablesFromEnvFiles starts a board with variables as env files, compose and Windows editors leave them.
 func TestVariablesFromEnvFiles(t *testing.T) {
 	for name, value := range map[string]string{
-		"PLACED_LISTEN": "127.0.0.1:0\r", "PLACED_ADMIN_LISTEN": "'127.0.0.1:0'", "PLACED_STORE": "Mem", "PLACED_WIDTH": "0500\r\n", "PLACED_HEIGHT": "",
-		"PLACED_COOLDOWN": `"30 s"`, "PLACED_TRUSTED_PROXIES": "10.0.0.1, 10.0.0.2", "PLACED_ALLOWED_ORIGINS": "https://A.example/, https://b.example:443,",
-		"PLACED_PUBLIC_METRICS": "on", "PLACED_DRAIN_NOTICE": "  ", "PLACED_ADMIN_TOKEN": `"` + strings.Repeat("t", 32) + `"`,
+		"PLACED_LISTEN": "127.0.0.1:0\r", "PLACED_ADMIN_LISTEN": "'127.0.0.1:0'", "PLACED_STORE": "mem", "PLACED_WIDTH": "0500\r\n", "PLACED_HEIGHT": "",
+		"PLACED_COOLDOWN": `"30 s"`, "PLACED_TRUSTED_PROXIES": "10.0.0.1,10.0.0.2", "PLACED_ALLOWED_ORIGINS": "https://A.example/,https://b.example:443",
+		"PLACED_PUBLIC_METRICS": "yes", "PLACED_DRAIN_NOTICE": "  ", "PLACED_ADMIN_TOKEN": `"` + strings.Repeat("t", 32) + `"`,
 
 		"PLACED_COOLDOWNN": "5s", "PLACED_PORT": "80", "PLACED_TOKEN": "x", "PLACED_SOMETHING_ELSE": "x", "PLACED_SERVICE_HOST": "10.0.0.9",
 		"PLACED_PORT_8080_TCP_ADDR": "10.0.0.9",
@@ -31,9 +31,9 @@ func TestVariablesFromEnvFiles(t *testing.T) {
 	if record.Width != 500 || record.Height != 1000 || record.CooldownMs != 30_000 {
 		t.Errorf("got %+v, want 500x1000 and a cooldown of 30 s", record)
 	}
-	record = s.settings("set", "--width", `"0600"`, "--cooldown", "'1 min'")
+	record = s.settings("set", "--width", "0600", "--cooldown", "1 min")
 	if record.Width != 600 || record.CooldownMs != 60_000 {
-		t.Errorf("quoted flags: got %+v, want width 600 and a cooldown of 60 s", record)
+		t.Errorf("flags: got %+v, want width 600 and a cooldown of 60 s", record)
 	}
 	if code := getStatus(s.board + "/metrics"); code != 200 {
 		t.Errorf("/metrics: got status %d, want 200", code)

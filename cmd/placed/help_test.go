@@ -59,7 +59,7 @@ func TestHelpAsCommand(t *testing.T) {
 		}
 	}
 	wantContains(t, helpOf(t, "help", "help"), "Commands:")
-	wantExit(t, runPlaced(t.Context(), "help", "dmeo"), 2, "Did you mean: placed demo")
+	wantExit(t, runPlaced(t.Context(), "help", "dmeo"), 2, `there is no command "dmeo"`)
 }
 
 // helpOf returns what placed prints for arguments that ask for help.

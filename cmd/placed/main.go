@@ -139,7 +139,8 @@ func helpAsFlag(args []string) []string {
 
 // newParser returns the parser of the command line, which also runs the command.
 func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
-	parser, err := kong.New(&commands{},
+	decimal := kong.MapperFunc(cmdline.DecodeDecimal)
+	return kong.New(&commands{},
 		kong.Name("placed"),
 		kong.Description("A shared pixel board. For a party, run: placed party"),
 		kong.Help(overview.PrintHelp),
@@ -148,14 +149,15 @@ func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
 		kong.Vars{"version": versionLine()},
 		kong.Writers(s.Out, s.Err),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(cmdline.DecodeDuration)),
+		kong.KindMapper(reflect.Int, decimal),
+		kong.KindMapper(reflect.Int64, decimal),
+		kong.KindMapper(reflect.Uint8, decimal),
+		kong.KindMapper(reflect.Uint16, decimal),
+		kong.KindMapper(reflect.Uint64, decimal),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.Bind(s, transfer.Version(version())),
 		kong.Exit(func(code int) { panic(exitCode(code)) }),
 	)
-	if err != nil {
-		return nil, err
-	}
-	return parser, cmdline.NormaliseValues(parser)
 }
 
 // exitCode is the panic value that stops the parser after --help or --version, in place of os.Exit.

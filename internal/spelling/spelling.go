@@ -25,8 +25,8 @@ func Closest(word string, names []string) []string {
 
 // Scores that Difference gives to partial matches. Lower scores are edit distances.
 const (
-	PrefixMatch    = 10 // one begins with the other
-	SubstringMatch = 20 // the word is somewhere else in the name
+	prefixMatch    = 10 // one begins with the other
+	substringMatch = 20 // the word is somewhere else in the name
 )
 
 // separators removes the characters that comparisons ignore.
@@ -48,9 +48,9 @@ func Difference(word, name string) int {
 	}
 	switch {
 	case wordLen >= 3 && strings.HasPrefix(name, word), nameLen >= 3 && 2*nameLen >= wordLen && strings.HasPrefix(word, name):
-		return PrefixMatch
+		return prefixMatch
 	case wordLen >= 4 && strings.Contains(name, word):
-		return SubstringMatch
+		return substringMatch
 	}
 	return -1
 }

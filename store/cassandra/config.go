@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gocql/gocql"
@@ -110,6 +111,8 @@ func (c *Config) problem() string {
 	switch {
 	case slices.Contains(c.Hosts, ""):
 		return "a host name is empty"
+	case strings.ContainsAny(strings.Join(c.Hosts, ""), " ;"): // the driver would skip that host
+		return "separate the hosts with commas, and no spaces"
 	case len(c.Hosts) == 0:
 		return "no hosts given"
 	case slices.ContainsFunc(c.Hosts, amazonKeyspaces.MatchString):

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/placed-board/placed/internal/spelling"
 )
 
 // secretNames are the variables that hold secrets. They have no flags.
@@ -94,6 +96,7 @@ func UseCredentials(model *kong.Application) error {
 }
 
 // unquote returns a value without the spaces and the pair of quotes around it.
+// The session key passes through it, so another result would sign everybody out.
 func unquote(value string) string {
 	value = strings.TrimSpace(value)
 	if n := len(value); n >= 2 && value[0] == value[n-1] && (value[0] == '"' || value[0] == '\'') {
@@ -118,9 +121,10 @@ func WarnUnknownVariables(out io.Writer, command *kong.Node, unknown []string) {
 		}
 	}
 	for _, name := range unknown {
-		suggestion := variables[closestFlag(word(name), slices.Sorted(maps.Keys(variables)))]
+		similar := spelling.Closest(word(name), slices.Sorted(maps.Keys(variables)))
 		switch {
-		case suggestion != "":
+		case len(similar) > 0:
+			suggestion := variables[similar[0]]
 			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. Did you mean %s?\n", name, suggestion)
 		case command.Name == "serve":
 			fmt.Fprintf(out, "WARNING: the environment variable %s does nothing. placed serve --help lists the valid ones.\n", name)

@@ -1,6 +1,6 @@
-// Package cmdline makes kong, the command-line parser, more forgiving. It normalises flag values and environment variables, and rewrites
-// the parser's errors to say what to type instead. It also prints the short help, and completes command lines for shells.
-// Begin reading at Explain.
+// Package cmdline adapts kong, the command-line parser, to placed. It prepares the environment variables, and rewrites
+// the parser's errors to say what to type instead. It also prints the short help, and completes command lines for
+// shells. Begin reading at Explain.
 package cmdline
 
 import (
@@ -16,19 +16,18 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/spelling"
 )
 
 var (
-	unknownFlag        = regexp.MustCompile(`^unknown flag (--?)([^\s,]*)`)
-	unknownWord        = regexp.MustCompile(`^unexpected argument (.*?)(?:, did you mean .*)?$`)
+	missingValue       = regexp.MustCompile(`^(--\S+): (?:expected .* "EOL" \(<EOL>\)|missing value.*)$`)
+	unknownWord        = regexp.MustCompile(`^unexpected argument (.*?)(, did you mean .*)?$`)
 	missingWord        = regexp.MustCompile(`^expected (one of )?"`)
 	missingFlags       = regexp.MustCompile(`^missing flags: (.*)$`)
 	fromVariable       = regexp.MustCompile(`(?s)^--\S+: (.*) \(from envar (\w+)=.*\)$`)
 	defaultCommandFlag = regexp.MustCompile(`^flag (--\S+) applies to the default command "(\w+)", not "(\w+)"$`)
 )
 
-// Explain rewrites a parser error to say what to type instead.
+// Explain rewrites a parser error to say what to type instead. The suggestions for misspelt words are kong's own.
 func Explain(err error) string {
 	parseErr, ok := errors.AsType[*kong.ParseError](err)
 	if !ok || parseErr.Context == nil {
@@ -37,17 +36,17 @@ func Explain(err error) string {
 	text := terminal.ErrorText(err)
 	command, typed := commandOf(parseErr.Context)
 	help := " (see " + command.line() + " --help)"
-	if match := unknownFlag.FindStringSubmatch(text); match != nil {
-		return fmt.Sprintf("there is no flag %s%s here%s", match[1], match[2], command.suggestFlag(match[2])) + help
+	if match := missingValue.FindStringSubmatch(text); match != nil {
+		return match[1] + ": a value is missing" + help
 	}
 	if match := unknownWord.FindStringSubmatch(text); match != nil {
 		if quoted := quotedWords(parseErr.Context, match[1]); quoted != "" {
 			return fmt.Sprintf("%q is one argument too many. Names and texts with spaces need quotes: %s %s", match[1], typed.line(), quoted) + help
 		}
 		if len(typed.Children) == 0 {
-			return fmt.Sprintf("%q is one argument too many%s", match[1], command.suggestFlag(match[1])) + help
+			return fmt.Sprintf("%q is one argument too many", match[1]) + help
 		}
-		return fmt.Sprintf("there is no command %q%s (see %s --help)", match[1], typed.suggestCommand(match[1]), typed.line())
+		return fmt.Sprintf("there is no command %q%s (see %s --help)", match[1], match[2], typed.line())
 	}
 	if match := fromVariable.FindStringSubmatch(text); match != nil {
 		return fmt.Sprintf("the environment variable %s: %s", match[2], match[1]) + help
@@ -90,79 +89,6 @@ func (c commandNode) line() string {
 		return c.Name
 	}
 	return commandNode{c.Parent}.line() + " " + c.Name
-}
-
-// suggestFlag returns the hint to append to an error about an unknown flag.
-func (c commandNode) suggestFlag(name string) string {
-	var flags []string
-	for _, flag := range slices.Concat(c.AllFlags(false)...) {
-		flags = append(flags, flag.Name)
-	}
-	if c.DefaultCmd != nil {
-		for _, flag := range c.DefaultCmd.Flags {
-			flags = append(flags, flag.Name)
-		}
-	}
-	if suggestion := closestFlag(name, flags); suggestion != "" {
-		return ". Did you mean --" + suggestion + "?"
-	}
-	near := c.leaves()
-	if c.Parent != nil {
-		near = commandNode{c.Parent}.leaves()
-	}
-	for _, leaf := range append(near, c.root().leaves()...) {
-		if slices.ContainsFunc(leaf.Flags, func(f *kong.Flag) bool { return f.Name == name }) {
-			return fmt.Sprintf(". It belongs to: %s --%s", leaf.line(), name)
-		}
-	}
-	return ""
-}
-
-func (c commandNode) root() commandNode {
-	for c.Parent != nil {
-		c.Node = c.Parent
-	}
-	return c
-}
-
-// leaves returns the runnable commands under c.
-func (c commandNode) leaves() []commandNode {
-	if len(c.Children) == 0 {
-		return []commandNode{c}
-	}
-	var out []commandNode
-	for _, child := range c.Children {
-		out = append(out, commandNode{child}.leaves()...)
-	}
-	return out
-}
-
-// suggestCommand returns the hint to append to an error about an unknown command.
-// It tries similar names in the same group, then in all groups, then synonyms.
-func (c commandNode) suggestCommand(word string) string {
-	for _, group := range []commandNode{c, c.root()} {
-		lines := map[string]string{}
-		var names []string
-		var collect func(commandNode)
-		collect = func(parent commandNode) {
-			for _, child := range parent.Children {
-				if _, ok := lines[child.Name]; !ok {
-					names, lines[child.Name] = append(names, child.Name), commandNode{child}.line()
-				}
-			}
-			for _, child := range parent.Children {
-				collect(commandNode{child})
-			}
-		}
-		collect(group)
-		if similar := spelling.Closest(word, names); len(similar) > 0 && spelling.Difference(word, similar[0]) < spelling.SubstringMatch {
-			return ". Did you mean: " + lines[similar[0]]
-		}
-	}
-	if suggestion := commandSynonyms[strings.ToLower(word)]; suggestion != "" {
-		return ". Did you mean: placed " + suggestion
-	}
-	return ""
 }
 
 // missing says what has to follow the command.
@@ -209,7 +135,10 @@ func quotedWords(ctx *kong.Context, word string) string {
 
 // takesSpaces reports whether a value may have spaces: texts, names, times and durations.
 func takesSpaces(value *kong.Value) bool {
-	kind := typeOf(value)
+	kind := value.Target.Type()
+	if kind.Kind() == reflect.Pointer { // an optional flag
+		kind = kind.Elem()
+	}
 	if value.IsSlice() && value.Tag.Sep != ',' { // a repeated flag, such as --user
 		kind = kind.Elem()
 	}
