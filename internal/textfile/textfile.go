@@ -21,7 +21,7 @@ const BytesMax = 16 << 20
 // ErrEncoding says that a file is in another encoding, or is not text at all.
 var ErrEncoding = errors.New("this is not text in UTF-8: save it as UTF-8 (in Excel: CSV UTF-8)")
 
-// NewReader removes a stream's byte order mark, and converts UTF-16 to UTF-8. The caller checks that the result is text.
+// NewReader removes a byte order mark, and converts UTF-16 to UTF-8. The caller checks that the result is text.
 func NewReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
