@@ -22,7 +22,7 @@ const (
 func (h *harness) pageHash() string {
 	h.t.Helper()
 	index := h.do("GET", "/", "").body
-	match := regexp.MustCompile(`assets/([0-9a-f]{16})/`).FindSubmatch(index)
+	match := regexp.MustCompile(`assets/([0-9a-f]+)/`).FindSubmatch(index)
 	if match == nil {
 		h.t.Fatalf("the index names no file: %s", index)
 	}

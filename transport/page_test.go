@@ -2,6 +2,8 @@ package transport
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
 	"regexp"
 	"strings"
 	"testing"
@@ -34,7 +36,7 @@ func TestPage(t *testing.T) {
 			t.Errorf("%s %q, want %q", header, got, want)
 		}
 	}
-	names := regexp.MustCompile(`"(assets/[0-9a-f]{16}/[a-z.]+)"`).FindAllStringSubmatch(string(index.body), -1)
+	names := regexp.MustCompile(`"(assets/[0-9a-f]+/[a-z.]+)"`).FindAllStringSubmatch(string(index.body), -1)
 	if len(names) != 2 || !strings.HasSuffix(names[0][1], "/style.css") || !strings.HasSuffix(names[1][1], "/app.js") {
 		t.Fatalf("the index names %v: %s", names, index.body)
 	}
@@ -57,7 +59,7 @@ func TestPage(t *testing.T) {
 			t.Errorf("%s asked again: %d", c.path, res.StatusCode)
 		}
 	}
-	for _, path := range []string{"/app.js", "/assets/app.js", "/assets/0000000000000000/app.js", "/style.css"} {
+	for _, path := range []string{"/app.js", "/assets/app.js", "/style.css"} {
 		if res := h.do("GET", path, ""); res.StatusCode != 200 || res.Header.Get("Cache-Control") != respond.CacheRevalidate {
 			t.Errorf("%s: %d %q", path, res.StatusCode, res.Header.Get("Cache-Control"))
 		}
@@ -71,6 +73,40 @@ func TestPage(t *testing.T) {
 		wantProblem(t, path, h.do("GET", path, ""), 404, problem.NotFound)
 	}
 	wantProblem(t, "posting a file", h.do("POST", "/style.css", ""), 404, problem.NotFound)
+}
+
+// TestFilesOfAnotherBuild fails if an open page could run a mix of two builds, or could miss an upgrade.
+func TestFilesOfAnotherBuild(t *testing.T) {
+	const reloadWhenQuiet = "reloadWhenQuiet()"
+	files := testPage()
+	files["assets/reload/other-build.js"] = &fstest.MapFile{Data: []byte(reloadWhenQuiet)}
+	h := start(t, func(cfg *Config) { cfg.Web = files })
+	own := "/assets/" + h.pageHash() + "/"
+	for _, other := range []string{"/assets/0123456789abcdef/", "/assets/0123456789abcdef0123/"} {
+		for _, name := range []string{"app.js", "same-build.js", "features/removed/index.js"} {
+			res := h.do("GET", other+name, "")
+			if string(res.body) != reloadWhenQuiet || res.Header.Get("Cache-Control") != respond.CacheRevalidate {
+				t.Errorf("%s: got %v %.40s", other+name, res.Header, res.body)
+			}
+		}
+		wantProblem(t, "another build's style", h.do("GET", other+"style.css", ""), 404, problem.NotFound)
+	}
+	res := h.do("GET", own+"same-build.js", "")
+	if res.StatusCode != 200 || len(res.body) != 0 || res.Header.Get("Cache-Control") != respond.CacheRevalidate {
+		t.Errorf("the check of the node's own build: got %d %v %.40s", res.StatusCode, res.Header, res.body)
+	}
+}
+
+// TestIndexHoldsTheReloadScript fails if a page whose files do not arrive would stay blank.
+func TestIndexHoldsTheReloadScript(t *testing.T) {
+	const reload = "location.reload()"
+	files := testPage()
+	files["assets/reload.js"] = &fstest.MapFile{Data: []byte(reload)}
+	index := start(t, func(cfg *Config) { cfg.Web = files }).do("GET", "/", "")
+	wantContain(t, string(index.body), ">"+reload+"</script>")
+	sum := sha256.Sum256([]byte(reload))
+	allowed := "script-src 'self' 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "';"
+	wantContain(t, index.Header.Get("Content-Security-Policy"), allowed)
 }
 
 // TestPageIdentity checks who gets an identity with the page: a browser that opens it without a good one, and nobody else.

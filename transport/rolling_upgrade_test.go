@@ -1,14 +1,11 @@
 package transport
 
 import (
-	"crypto/sha256"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/url"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"github.com/placed-board/placed/app"
@@ -16,7 +13,6 @@ import (
 	"github.com/placed-board/placed/internal/feature"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
-	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -173,19 +169,4 @@ func TestClaimFromAnUpgradeCanBeRetried(t *testing.T) {
 	for _, name := range []string{"Ann", "ANN"} {
 		wantProblem(t, name, h.login(name, newVisitor()), 409, problem.NameTaken)
 	}
-}
-
-// The index of another version would break on this version's script.
-func TestIndexOfAnotherVersionReloads(t *testing.T) {
-	files := testPage()
-	files["assets/reload.js"] = &fstest.MapFile{Data: []byte("location.reload()")}
-	h := start(t, func(cfg *Config) { cfg.Web = files })
-	res := h.do("GET", "/assets/0000000000000000/app.js", "")
-	if string(res.body) != "location.reload()" || res.Header.Get("Cache-Control") != respond.CacheRevalidate {
-		t.Errorf("got %v %.40s", res.Header, res.body)
-	}
-	wantContain(t, string(h.do("GET", "/assets/"+h.pageHash()+"/app.js", "").body), "console.log")
-	index, sum := h.do("GET", "/", ""), sha256.Sum256(res.body)
-	wantContain(t, string(index.body), ">location.reload()</script>")
-	wantContain(t, index.Header.Get("Content-Security-Policy"), "script-src 'self' 'sha256-"+base64.StdEncoding.EncodeToString(sum[:])+"';")
 }

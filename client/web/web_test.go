@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -150,29 +149,6 @@ func TestPageObeysStrictCSP(t *testing.T) {
 	for _, bad := range []string{`<p style="a">`, `<b onclick="x()">`, `<script>x()</script>`} {
 		if !inline.MatchString(bad) {
 			t.Errorf("the pattern for inline code does not match %q", bad)
-		}
-	}
-}
-
-// TestOpenPagesCanLoadFeatures fails if a page of release 0.3.0 that is still open could not load a feature after an upgrade.
-// A browser refuses a whole script if one of the names that it imports is missing.
-func TestOpenPagesCanLoadFeatures(t *testing.T) {
-	features := "about account celebration desk ending my-tiles offers rankings report share stamp stream templates"
-	exports := strings.Fields(`Refused url fetchPastBoard fetchPastSpan fetchUserHistory problem copyLink element h setText translate
-		addTexts colourName numberText spoken t agoWords leftWords momentWords userWords openSheet`)
-	imports := regexp.MustCompile(`import\{([^}]*)\}from"../../app.js"`)
-	for feature := range strings.FieldsSeq(features) {
-		script, err := fs.ReadFile(FS(), "assets/features/"+feature+"/index.js")
-		found := imports.FindAllStringSubmatch(string(script), -1)
-		if len(found) == 0 {
-			t.Errorf("%s: found no imports (%v)", feature, err)
-		}
-		for _, match := range found {
-			for item := range strings.SplitSeq(match[1], ",") {
-				if name, _, _ := strings.Cut(item, " "); !slices.Contains(exports, name) {
-					t.Errorf("%s imports %s, which an older page lacks", feature, name)
-				}
-			}
 		}
 	}
 }

@@ -14,10 +14,15 @@ import (
 )
 
 const (
-	indexName        = "index.html"
-	mainScriptName   = "app.js"
-	reloadScriptName = "reload.js" // reloads a page whose files come from nodes of different versions
-	hashDigits       = 16
+	indexName = "index.html"
+	// reloadScriptName names the script that reloads a page whose script or style has not arrived.
+	reloadScriptName = "reload.js"
+	// otherBuildScriptName names the script that makes an open page of another build reload at a quiet moment.
+	otherBuildScriptName = "reload/other-build.js"
+	// sameBuildScriptName names an empty script. A page imports it to check that the node still has the page's build.
+	sameBuildScriptName = "same-build.js"
+
+	hashDigits = 20
 )
 
 // plainIndex is what a node without a page shows.
@@ -34,10 +39,10 @@ POST /api/v1/placements   place a tile
 // bundle holds the page's files, ready to serve.
 //
 // Each file has two URLs: /name is revalidated within seconds, and /assets/<hash>/name is cached for ever.
-// The index uses the hashed URLs, so browsers do not mix cached versions.
+// The index uses the hashed URLs, so browsers do not mix the files of two builds.
 // They are relative, so a proxy may add a prefix.
 type bundle struct {
-	hash  string           // of all files together
+	hash  string           // of all files together; it identifies the build
 	files map[string]*file // by name, without a leading "assets/"
 
 	index          *file
@@ -79,12 +84,12 @@ func readBundle(web fs.FS) (*bundle, error) {
 	}
 	delete(bodies, indexName)
 
-	b := &bundle{hash: hash, files: map[string]*file{}}
+	b := &bundle{hash: hash, files: map[string]*file{sameBuildScriptName: newFile(sameBuildScriptName, nil)}}
 	for name, body := range bodies {
 		b.files[name] = newFile(name, body)
 		index = useHashedURL(index, name, hash)
 	}
-	// The reload script goes into the index, because a request for it might reach an older node that lacks it.
+	// The reload script goes into the index, because a request for it might fail like the others.
 	if reload, ok := bodies[reloadScriptName]; ok {
 		index, b.scriptHashes = withScripts(index, []script{{id: "reload", source: string(reload)}})
 	}

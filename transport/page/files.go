@@ -1,9 +1,9 @@
 package page
 
 import (
-	"cmp"
 	"net/http"
 	"path"
+	"regexp"
 	"strings"
 
 	"github.com/placed-board/placed/transport/internal/respond"
@@ -26,20 +26,17 @@ func (a *API) CacheUnhashed() string {
 // Files are not routes, so they do not affect the choice between 404 and 405.
 func (a *API) GetFile(w http.ResponseWriter, r *http.Request) (served bool) {
 	asked := parseFilePath(r.URL.Path)
-	f, ok := a.bundle.files[asked.name]
-	if !ok || (r.Method != http.MethodGet && r.Method != http.MethodHead) {
+	f := a.bundle.find(asked)
+	if f == nil || (r.Method != http.MethodGet && r.Method != http.MethodHead) {
 		return false
 	}
 	cacheControl := respond.CacheRevalidate
+	ownBuild := asked.hash == a.bundle.hash
 	switch {
-	case !asked.inAssets:
+	case !asked.inAssets, ownBuild && asked.name == sameBuildScriptName:
 		cacheControl = a.CacheUnhashed()
-	case asked.hash == a.bundle.hash:
+	case ownBuild:
 		cacheControl = respond.CacheForever
-	case asked.hash != "" && asked.name == mainScriptName:
-		// An open page of another version gets this version's files, so that its features still load.
-		// But the main script would not fit its index, so it gets the script that reloads the page.
-		f = cmp.Or(a.bundle.files[reloadScriptName], f)
 	}
 	a.deps.FileRequests.Inc()
 
@@ -53,7 +50,20 @@ func (a *API) GetFile(w http.ResponseWriter, r *http.Request) (served bool) {
 }
 
 // HasFile reports whether a path names a file of the page. These files say nothing about the board.
-func (a *API) HasFile(urlPath string) bool { return a.bundle.files[parseFilePath(urlPath).name] != nil }
+func (a *API) HasFile(urlPath string) bool { return a.bundle.find(parseFilePath(urlPath)) != nil }
+
+// find returns the file for a path, or nil.
+// A page of another build gets none of this build's files. In place of any script, it gets one that reloads it.
+func (b *bundle) find(asked filePath) *file {
+	switch {
+	case asked.hash == "" || asked.hash == b.hash:
+		return b.files[asked.name]
+	case path.Ext(asked.name) == ".js":
+		return b.files[otherBuildScriptName]
+	default:
+		return nil
+	}
+}
 
 // filePath is the path of a request for a file: /name, /assets/name or /assets/<hash>/name.
 type filePath struct {
@@ -62,13 +72,16 @@ type filePath struct {
 	hash     string // empty if the path has none
 }
 
+// hashPattern matches the hash of any build.
+var hashPattern = regexp.MustCompile(`^[0-9a-f]{16,}$`)
+
 func parseFilePath(urlPath string) filePath {
 	name, inAssets := strings.CutPrefix(strings.TrimPrefix(urlPath, "/"), "assets/")
 	if !inAssets {
 		return filePath{name: name}
 	}
 	folder, rest, hasFolder := strings.Cut(name, "/")
-	if hasFolder && len(folder) == hashDigits {
+	if hasFolder && hashPattern.MatchString(folder) {
 		return filePath{name: rest, inAssets: true, hash: folder}
 	}
 	return filePath{name: name, inAssets: true}

@@ -89,7 +89,8 @@ func bundle(assets string) error {
 		{"src/engine/polling/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "polling", "index.js")},
 		{"src/engine/layers/index.ts", "--format=esm", "--outfile=" + filepath.Join(assets, "layers", "index.js")},
 		{"src/service-worker.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "worker.js")},
-		{"src/reload.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "reload.js")},
+		{"src/reload/failed-start.ts", "--format=iife", "--outfile=" + filepath.Join(assets, "reload.js")},
+		{"src/reload/other-build.ts", "--format=esm", "--outdir=" + filepath.Join(assets, "reload")},
 		{"style.css", "--outfile=" + filepath.Join(assets, "app.css")},
 		{
 			"src/operators/index.ts", "src/operators/style.css",

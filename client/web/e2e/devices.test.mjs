@@ -72,10 +72,11 @@ check("Control and a click opens the card, which fills in once the server answer
   firstTurn = await turn();
   await waitPixel(page, X, Y, RED);
   await pickBlack();
-  await page.route("**/tile-story/index.js", (route) => route.abort());
+  await page.route("**/tile-story/index.js*", (route) => route.abort());
   for (const words of [/cannot be loaded/, /placed by ann/]) {
     await page.click("#board", { position: { x: X, y: Y }, modifiers: ["Control"] });
     await waitExactText(page, "#tile-who", words);
+    await page.unroute("**/tile-story/index.js*");
   }
   ignoreFaults(/ERR_FAILED/);
   await shot(page, "pick-up");

@@ -59,7 +59,7 @@ check("when the operator says so, a cache can answer every request until the fir
   const seen = new Set();
   for (const answer of answers.slice()) {
     const request = answer.request();
-    const name = `${request.method()} ${new URL(request.url()).pathname}`.replace(/[0-9a-f]{16}/, "*").replace(/\d{10}/, "N");
+    const name = `${request.method()} ${new URL(request.url()).pathname}`.replace(/[0-9a-f]{16,}/, "*").replace(/\d{10}/, "N");
     if (name === "POST /api/v1/watchers") continue; // the sampled report
     const [sent, got] = [await request.allHeaders(), await answer.allHeaders()];
     assert.match(got["cache-control"], /^public, max-age=[1-9]/, name);

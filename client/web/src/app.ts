@@ -1,11 +1,10 @@
-// The entry point of both the page and the engine's worker. Sharing one file keeps their versions equal, and the browser downloads it
-// only once. Begin reading with page/main.ts or engine/engine.ts.
+// The entry point of both the page and the engine's worker. They share one file, so the browser downloads it only
+// once. Begin reading with page/main.ts or engine/engine.ts.
 
 import { runWorker, type WorkerScope } from "./engine/start-engine.ts";
 import { openPage } from "./page/main.ts";
 
-// What features may import from the running page (page/features.ts). During an upgrade, a page may load features of another version.
-// So never remove an export, or rename a method or field that a feature uses. A page that is already open lacks new exports.
+// What features may import from the running page (page/features.ts).
 export { Refused, url } from "./engine/http.ts";
 export { fetchHistory, fetchPastBoard, fetchPastSpan, fetchUserHistory, problem } from "./page/base/api.ts";
 export { copyLink } from "./page/base/copy.ts";
@@ -13,9 +12,10 @@ export { element, h, setText, translate } from "./page/base/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/base/i18n.ts";
 export { agoWords, hiddenWords, leftWords, momentWords, timeWords, userWords } from "./page/base/words.ts";
 export { addSheet, openSheet } from "./page/base/sheet.ts";
+export { serverNow } from "./page/base/time.ts";
 
 if (typeof document === "undefined") runWorker(self as unknown as WorkerScope);
 else {
-  document.documentElement.dataset["ownScript"] = "1"; // without it, reload.ts reloads the page
+  document.documentElement.dataset["ownScript"] = "1"; // without it, reload/failed-start.ts reloads the page
   void openPage();
 }

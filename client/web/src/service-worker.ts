@@ -2,8 +2,8 @@
 // first and never intercepts the API. Phones also need it for notifications (notification.ts).
 
 const CACHE = "placed-page";
-/** Matches immutable assets, whose URL contains the hash of the page's files. */
-const HASHED = /\/assets\/[0-9a-f]{16}\//;
+/** Matches the assets whose URL contains the hash of their build. */
+const HASHED = /assets\/[0-9a-f]+\//;
 /** The features that work without the server. They are cached with the page; the others on first use. */
 const OFFLINE_FEATURES = ["share", "settings", "go-to", "minimap"];
 
@@ -37,19 +37,21 @@ const worker = self as unknown as Worker;
 const { scope } = worker.registration;
 let bypassNext = false; // lets the browser load the next page itself
 
-/** Caches the index and its assets, and deletes the assets of older versions. */
+/** Caches the index and its assets, and deletes the assets of other builds. */
 async function cachePage(index: Response): Promise<void> {
   const cache = await caches.open(CACHE);
   const text = await index.clone().text();
+  const folder = HASHED.exec(text)?.[0];
+  if (folder === undefined) return; // this is not the board's page
   await cache.put(scope, index);
-  const files = [...text.matchAll(/"(assets\/[0-9a-f]{16}\/[^"]+)"/g)].map((m) => new URL(m[1]!, scope).href);
-  const folder = files[0] === undefined ? "" : HASHED.exec(files[0])![0];
-  for (const cached of await cache.keys()) if (HASHED.test(cached.url) && !cached.url.includes(folder)) await cache.delete(cached);
-  for (const file of files) await serveAsset(new Request(file));
-  if (folder === "") return;
-  await serveAsset(new Request(`${scope}${folder.slice(1)}layers/index.js`)); // draws the minimap
+  for (const cached of await cache.keys()) {
+    if (HASHED.test(cached.url) && !cached.url.includes(folder)) await cache.delete(cached);
+  }
+  const store = (file: string) => serveAsset(new Request(scope + folder + file));
+  for (const [, file] of text.matchAll(/"assets\/[0-9a-f]+\/([^"]+)"/g)) await store(file!);
+  await store("layers/index.js"); // draws the minimap
   for (const feature of OFFLINE_FEATURES) {
-    for (const file of ["style.css", "index.js"]) await serveAsset(new Request(`${scope}${folder.slice(1)}features/${feature}/${file}`));
+    for (const file of ["style.css", "index.js"]) await store(`features/${feature}/${file}`);
   }
 }
 
@@ -74,16 +76,14 @@ async function servePage(e: FetchEvent): Promise<Response> {
   }
 }
 
-/** During an upgrade, a node of another version answers with its own file, and forbids caching it. Older workers have stored such files. */
-const isRightVersion = (response: Response) => !response.headers.get("Cache-Control")?.includes("no-cache");
-
-/** Serves an immutable asset, from the cache if possible. */
+/** Serves an asset, from the cache if possible. The answers of a node of another build are not immutable. */
 async function serveAsset(request: Request): Promise<Response> {
   const cache = await caches.open(CACHE);
-  const found = await cache.match(request, { ignoreSearch: true }); // after any failure, loadFeature adds ?retry
-  if (found !== undefined && isRightVersion(found)) return found;
+  const found = await cache.match(request, { ignoreSearch: true }); // after any failure, loadFile adds ?retry
+  if (found !== undefined) return found;
   const response = await fetch(request);
-  if (response.ok && isRightVersion(response)) await cache.put(request, response.clone()).catch(() => {});
+  const isImmutable = response.headers.get("Cache-Control")?.includes("immutable");
+  if (response.ok && isImmutable) await cache.put(request, response.clone()).catch(() => {});
   return response;
 }
 

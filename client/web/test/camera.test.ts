@@ -146,7 +146,7 @@ test("neighbouring tiles share their edge in device pixels", () => {
   const c = camera(2.625);
   c.zoomAt(400, 300, 5.37);
   for (let x = 480; x < 520; x++) {
-    const wide = c.sight.deviceX(x + 1) - c.sight.deviceX(x);
+    const wide = c.viewport.deviceX(x + 1) - c.viewport.deviceX(x);
     assert.ok(Number.isInteger(wide) && Math.abs(wide - 5.37 * 2.625) <= 1);
   }
 });

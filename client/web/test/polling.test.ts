@@ -322,12 +322,11 @@ test("a new name keeps the queued tile, but another account drops it", async () 
   const cases = [
     { before: "a", after: "a", kept: true },
     { before: "a", after: "b", kept: false },
-    { before: "", after: "", kept: false }, // a node of 0.6.0 does not tell
   ];
   for (const { before, after, kept } of cases) {
-    const f = await fixture({ me: { ...waiting, ...(before && { identity: before }) } }).start();
+    const f = await fixture({ me: { ...waiting, identity: before } }).start();
     assert.deepEqual(f.session.placements.place(7, 7, 15), { ok: true, armed: true });
-    f.me = { ...ANN, user: "bea", ...(after && { identity: after }) };
+    f.me = { ...ANN, user: "bea", identity: after };
     await f.until(() => f.session.user === "bea", 31_000);
     await f.run(5000);
     assert.deepEqual([f.placements.length > 0, f.log.includes("renamed ann")], [kept, kept], `${before}, ${after}`);

@@ -180,10 +180,7 @@ export class Board {
     this.expect(chunks); // raises `sent` to the listed sequences
   }
 
-  /**
-   * Raises `sent` to these sequences, which the node has reached. A chunk with a lower `applied` is then behind. Do not
-   * rename: the polling script, which may come from another release, calls this method.
-   */
+  /** Raises `sent` to these sequences, which the node has reached. A chunk with a lower `applied` is then behind. */
   expect(chunks: readonly ChunkAt[]): void {
     this.#behindCount = STALE;
     for (const { chunk, sequence } of chunks) {

@@ -30,12 +30,6 @@ interface Flight {
 }
 
 export class Camera {
-  /**
-   * Does nothing. The templates feature of 0.4.0 calls this, and a page may load that release's feature during an
-   * upgrade.
-   */
-  onUserMove: () => void = () => {};
-
   #viewport = new Viewport({ x: 0, y: 0, zoom: 1 }, 1, 1, 1);
   #board: Area = { x: 0, y: 0, width: 1, height: 1 }; // the part of the board that is shown, in tiles
   #coveredTop = 0; // px of the viewport that lie under panels
@@ -46,11 +40,6 @@ export class Camera {
 
   /** The current viewport. Every change creates a new object. */
   get viewport(): Viewport {
-    return this.#viewport;
-  }
-
-  /** The same as `viewport`. Features must use this name, because pages of older releases have no other. */
-  get sight(): Viewport {
     return this.#viewport;
   }
 

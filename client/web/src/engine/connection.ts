@@ -74,8 +74,6 @@ export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connecti
     if (!closed) events.closed(CLOSE_UNKNOWN);
   };
   withScript("polling", ({ createFeed, PollConnection }) => {
-    // During an upgrade, a node of 0.4.0 may serve the script, which then lacks createFeed. The call throws, and the
-    // connection fails. A later attempt loads the script again, and finds a newer node.
     const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
     const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
     if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn);

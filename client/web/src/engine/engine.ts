@@ -17,7 +17,7 @@
 //   unsettled a pending placement that has no final answer from the node yet
 //   second    one second's changes in the live feed, which a page without a websocket polls (polling/)
 //   watcher   a person whose page polls
-//   feature   a part of the page that loads on first use (../features/). It may come from another release
+//   feature   a part of the page that loads on first use (../features/)
 
 import { isNear, rectChunks, sameRect } from "../protocol/grid.ts";
 import type { AnyCanvas } from "./canvas.ts";

@@ -1,4 +1,5 @@
 // Shows the state of the connection and the number of people in the header. Each new connection fetches the config.
+// After a lost connection, the page also checks whether the server has been upgraded.
 
 import { AnswerOrder } from "../engine/answer-order.ts";
 import { browserClock } from "../engine/clock.ts";
@@ -6,7 +7,11 @@ import { fetchConfig, type Config } from "./base/api.ts";
 import { t } from "./base/i18n.ts";
 import { serverNow } from "./base/time.ts";
 import { isConnected, momentWords, stateWords } from "./base/words.ts";
+import { visitType } from "./board/view-address.ts";
 import type { PageParts } from "./features.ts";
+
+/** Spreads the checks of the build, and so the reloads of 100,000 pages, over 200 s. */
+const BUILD_CHECK_MS_PER_PERSON = 2;
 
 export interface ConnectionEvents {
   /** The page has connected and has the board. */
@@ -22,6 +27,8 @@ export class ConnectionStatus {
   #lostAtMs: number | undefined; // undefined while the connection is live, and before the first board
   #connected = false; // connected, with the board loaded
   #onlineRequest = 0; // answers to earlier requests for the number of people are ignored
+  #peopleMax = 0; // after a restart, a node counts fewer people than are about to return
+  #connections = 0;
 
   constructor(page: PageParts, events: ConnectionEvents) {
     this.#page = page;
@@ -49,6 +56,7 @@ export class ConnectionStatus {
   /** Shows the number of people. It replaces the number in a config that is still on its way. */
   setOnline(people: number): void {
     this.#onlineRequest++;
+    this.#peopleMax = Math.max(this.#peopleMax, people);
     this.#page.ui.setOnline(people);
   }
 
@@ -59,6 +67,16 @@ export class ConnectionStatus {
     if (!connected) return;
     this.#events.connected();
     this.#fetchConfig();
+    this.#connections++;
+    // During a rolling upgrade, a reload may have brought the build that is about to go.
+    if (this.#connections > 1 || visitType() === "reload") this.#checkBuild();
+  }
+
+  /** Imports an empty script after a random wait. A node of another build sends reload/other-build.ts instead. */
+  #checkBuild(): void {
+    const address = new URL(`same-build.js?${this.#connections}`, import.meta.url); // browsers run each address once
+    const waitMs = Math.random() * this.#peopleMax * BUILD_CHECK_MS_PER_PERSON;
+    setTimeout(() => import(address.href).catch(() => {}), waitMs);
   }
 
   /** The request follows the board's, so the browser reuses its connection. */

@@ -1,5 +1,6 @@
 // Features are the parts of the page that load on first use. Each is a folder in src/features, with index.ts, style.css and texts.json.
 
+import { loadFile } from "../engine/scripts.ts";
 import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
@@ -20,10 +21,9 @@ export interface PageParts {
   readonly palette: Palette;
   readonly ui: UI;
   readonly placing: Placing;
-  /** A page that was opened before an upgrade may lack it. */
-  readonly loadFeature?: typeof loadFeature;
-  /** Starts the templates feature, or tells the player why it cannot and returns null. An older page may lack it too. */
-  readonly loadTemplates?: () => Promise<TemplateTools | null>;
+  readonly loadFeature: typeof loadFeature;
+  /** Starts the templates feature, or tells the player why it cannot and returns null. */
+  readonly loadTemplates: () => Promise<TemplateTools | null>;
 }
 
 /** What the page uses of each feature's index.ts. test/feature-exports.ts checks that the features provide it. */
@@ -39,8 +39,7 @@ export interface Features {
   directory: { openDirectory(page: PageParts): Promise<void> };
   ending: {
     Ending: new (page: PageParts, people: number) => EndingHandle;
-    /** Older features lack it. */
-    countDown?(page: PageParts): void;
+    countDown(page: PageParts): void;
   };
   "go-to": { openGoTo(page: PageParts, goTo: (tile: Point) => void): void };
   growth: { showGrowth(page: PageParts, before: Settings, now: Settings): void };
@@ -84,11 +83,11 @@ export interface HistoryControls {
   reload(): void;
 }
 
-/** What the desk needs of the page. A page that was opened before an upgrade may lack the optional parts. */
+/** What the desk needs of the page. */
 export interface DeskPage extends PageParts {
-  readonly history?: HistoryControls;
+  readonly history: HistoryControls;
   /** Switches the histories of tiles and users to the staff's, or back. */
-  setCompleteHistories?(on: boolean): void;
+  setCompleteHistories(on: boolean): void;
 }
 
 /** The moderators' desk, once it is on the page. */
@@ -164,8 +163,7 @@ export type Offer = "name" | "notify" | "install" | "homeScreen";
 /** The templates of a player, and their panels. */
 export interface TemplateTools {
   readonly list: { settings: Settings; restore(): Promise<unknown> };
-  /** Older features lack it. */
-  readonly groups?: { announce(m: Groups): void; announceEdits?(groups: readonly GroupVersion[]): void; update(): void };
+  readonly groups: { announce(m: Groups): void; announceEdits(groups: readonly GroupVersion[]): void; update(): void };
   open(): void;
   next(): void;
   update(): void;
@@ -181,7 +179,6 @@ export interface TemplateProgress extends Point {
 }
 
 const loading = new Map<string, Promise<unknown>>();
-let failures = 0;
 
 /** Loads a feature's script and style once, and returns the exports of its index.ts. After a failure, the next call tries again. */
 export function loadFeature<Name extends keyof Features>(name: Name): Promise<Features[Name]> {
@@ -199,17 +196,24 @@ export function openWhenLoaded<Code>(code: Promise<Code>, open: (code: Code) => 
 }
 
 async function fetchFeature(name: string): Promise<unknown> {
-  // Browsers remember a failed import, so a retry needs another address.
-  const address = (file: string) => new URL(`features/${name}/${file}${failures > 0 ? `?retry=${failures}` : ""}`, import.meta.url).href;
-  const style = h("link", { rel: "stylesheet", href: address("style.css") });
   try {
-    const styled = new Promise((onload, onerror) => document.head.append(Object.assign(style, { onload, onerror })));
-    const [exports] = await Promise.all([import(address("index.js")), styled]);
+    const script = loadFile(`features/${name}/index.js`, (address) => import(address));
+    const [exports] = await Promise.all([script, loadFile(`features/${name}/style.css`, addStyle)]);
     return exports;
   } catch (err) {
-    failures++;
     loading.delete(name);
-    style.remove();
     throw err;
   }
+}
+
+/** Adds a style sheet to the page, and waits until it has loaded. */
+function addStyle(href: string): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const error = (e: Event) => {
+      style.remove();
+      reject(e);
+    };
+    const style = h("link", { rel: "stylesheet", href, load: resolve, error });
+    document.head.append(style);
+  });
 }

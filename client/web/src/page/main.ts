@@ -236,7 +236,7 @@ class Page {
       case "alreadyRight":
         return void this.#placing.handleAlreadyRight(event.tile);
       case "held":
-        return void this.#placing.guide?.reserve?.(event.tile);
+        return void this.#placing.guide?.reserve(event.tile);
       case "placedElsewhere":
         return this.#ui.toast(t("place.elsewhere", { x: String(event.tile.x), y: String(event.tile.y) }));
     }
@@ -309,6 +309,7 @@ class Page {
   #onUser(): void {
     this.#player.show();
     this.#player.joinIfDue();
+    this.#armedTile.requeueIfDue();
     this.#countdowns.show();
   }
 

@@ -34,7 +34,7 @@ export class Results {
       openWhenLoaded(loadFeature("rankings"), (f) => f.openRankings(page)).catch(reportFailure);
     });
     element("groups-open", HTMLElement).addEventListener("click", () => {
-      const code = Promise.all([loadFeature("directory"), page.loadTemplates?.()]);
+      const code = Promise.all([loadFeature("directory"), page.loadTemplates()]);
       openWhenLoaded(code, ([f, templates]) => templates && f.openDirectory(page)).catch(reportFailure);
     });
   }
@@ -59,7 +59,7 @@ export class Results {
     this.#endTimer = window.setTimeout(() => {
       this.#awaitEnd(endsMs, CHECK_MS);
       if (endsMs - (this.#page.session.cooldown.serverMs ?? 0) > LEAD_MS) return;
-      loadFeature("ending").then((f) => f.countDown?.(this.#page), () => {});
+      loadFeature("ending").then((f) => f.countDown(this.#page), () => {});
     }, afterMs);
   }
 

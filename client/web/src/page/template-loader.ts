@@ -21,7 +21,7 @@ export class TemplateLoader {
     const first = this.#settings === null;
     this.#settings = s;
     if (this.#templates !== null) this.#templates.list.settings = s;
-    this.#templates?.groups?.update();
+    this.#templates?.groups.update();
     if (!first || isStream(location.href)) return;
     window.addEventListener("hashchange", (e) => this.#follow(e.newURL, /[?#&]template=/));
     document.addEventListener("click", (e) => this.#followGroupLink(e));
@@ -32,12 +32,12 @@ export class TemplateLoader {
   /** Handles the node's message about the followed and the pinned group. */
   announce(m: Groups): void {
     if (isStream(location.href) || (m.followed + m.pinned === "" && this.#loading === null)) return;
-    void this.load().then((templates) => templates?.groups?.announce(m));
+    void this.load().then((templates) => templates?.groups.announce(m));
   }
 
   /** Handles the live feed's list of edited groups. */
   announceEdits(groups: readonly GroupVersion[]): void {
-    this.#templates?.groups?.announceEdits?.(groups); // an older feature lacks it
+    this.#templates?.groups.announceEdits(groups);
   }
 
   open(): void {

@@ -1,7 +1,6 @@
 // The layers that many visitors never need: the minimap, the heat map, templates, symbols, protected areas and rings.
 //
-// This folder is built as a separate script, which the painter loads on first use. During an upgrade, the script and
-// the engine may come from different releases. So never rename a method or field that both sides use.
+// This folder is built as a separate script, which the painter loads on first use.
 
 import { ZOOM_AIM } from "../camera.ts";
 import { contextOf, createCanvas, onGraphicsReset, type AnyCanvas, type Context2D } from "../canvas.ts";

@@ -3,9 +3,7 @@
 // For a visitor who is not signed in, a cache can answer almost every request. The exception is the occasional "watcher
 // report", which tells the node that this page is watching.
 //
-// Most pages never poll, so this folder is built as a separate script, which connection.ts loads on first use. During
-// an upgrade, the script and the engine may come from different releases. So never rename a method or field that both
-// sides use.
+// Most pages never poll, so this folder is built as a separate script, which connection.ts loads on first use.
 
 import type { Me } from "../../protocol/api.gen.ts";
 import { parseWord, ZERO_WORD } from "../../protocol/hash.ts";
@@ -201,9 +199,8 @@ export class PollConnection implements Connection {
     else this.#setStatus(me);
   }
 
-  /** A node of 0.6.0 sends no identity. A new name then counts as another account, so that no tile changes hands. */
   #announceChange({ identity }: Me): void {
-    const otherAccount = identity === undefined || identity !== this.#me!.identity;
+    const otherAccount = identity !== this.#me!.identity;
     this.#emit({ type: "move", withinMs: 0, otherAccount });
   }
 

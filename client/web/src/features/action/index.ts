@@ -39,11 +39,6 @@ export class Action {
     this.#button.hidden = hidden;
   }
 
-  /** Returns the tap unchanged. A page of 0.6.0 calls this for each tap, and may load this script after an upgrade. */
-  aim<Tap>(tap: Tap): Tap {
-    return tap;
-  }
-
   /** Whether people can paint, and the player is too far away to see where. */
   get #isUseful(): boolean {
     const { session, stage } = this.#page;

@@ -12,7 +12,7 @@ export function followCloseUp(desk: Desk, picture: Picture, shrink: number, fetc
   const { stage, session } = desk.page;
   let [seen, asked, busy] = ["", "", false];
   const timer = setInterval(async () => {
-    const view = viewOnScreen(stage.camera.sight, session.settings!);
+    const view = viewOnScreen(stage.camera.viewport, session.settings!);
     const rested = view.query === seen;
     seen = view.query;
     if (!rested || busy || seen === asked || view.shrink >= shrink) return;

@@ -76,14 +76,14 @@ export class Overlay {
   }
 
   #draw(): void {
-    const { sight, ratio } = this.#stage.camera;
+    const { viewport, ratio } = this.#stage.camera;
     const { width, height } = this.#stage.renderer.scene.device;
     const { area, handles, picture } = this.#marks;
     Object.assign(this.canvas, { width, height }); // also clears it
     const ctx = this.canvas.getContext("2d")!;
     const box = (r: Rect) => {
-      const [left, top] = [sight.deviceX(r.x), sight.deviceY(r.y)];
-      return [left, top, sight.deviceX(r.x + r.width) - left, sight.deviceY(r.y + r.height) - top] as const;
+      const [left, top] = [viewport.deviceX(r.x), viewport.deviceY(r.y)];
+      return [left, top, viewport.deviceX(r.x + r.width) - left, viewport.deviceY(r.y + r.height) - top] as const;
     };
     ctx.imageSmoothingEnabled = false;
     for (const p of [picture, picture?.closeUp]) if (p) ctx.drawImage(p.image, ...box(p.rect));
@@ -100,7 +100,7 @@ export class Overlay {
     for (const x of [area.x, area.x + area.width]) {
       for (const y of [area.y, area.y + area.height]) {
         ctx.beginPath();
-        ctx.arc(sight.deviceX(x), sight.deviceY(y), HANDLE_RADIUS_PX * ratio, 0, 2 * Math.PI);
+        ctx.arc(viewport.deviceX(x), viewport.deviceY(y), HANDLE_RADIUS_PX * ratio, 0, 2 * Math.PI);
         ctx.fill();
         ctx.stroke();
       }

@@ -102,7 +102,7 @@ export class Panel {
     };
     this.#pastTools = history && pastTools(desk, history, () => this.setOpen(true), desk.showPainters);
     element("history", HTMLElement).append(this.#pastTools ?? "");
-    desk.page.setCompleteHistories?.(true);
+    desk.page.setCompleteHistories(true);
     document.body.append(this.#element);
     this.#noticeSize.observe(desk.notice);
     this.#noticeSize.observe(stragglers.element);
@@ -160,8 +160,8 @@ export class Panel {
     element("template-open", HTMLElement).removeEventListener("click", this.#makeRoom);
     this.#noticeSize.disconnect();
     document.documentElement.style.removeProperty("--desk-notice");
-    this.#desk.page.setCompleteHistories?.(false);
-    this.#desk.page.history?.setComplete(false);
+    this.#desk.page.setCompleteHistories(false);
+    this.#desk.page.history.setComplete(false);
     for (const e of [this.#element, this.#opener, this.#pastTools, ...this.#cardButtons]) e?.remove();
   }
 

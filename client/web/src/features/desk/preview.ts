@@ -202,8 +202,8 @@ export async function finish<T>(desk: Desk, state: T, hasEnded: (state: T) => bo
     if (next === undefined) throw new Refused(t("desk.lostJob"), "stale");
     state = next;
   }
-  desk.page.history?.reload();
-  setTimeout(() => desk.page.history?.reload(), PAST_LAG_MS);
+  desk.page.history.reload();
+  setTimeout(() => desk.page.history.reload(), PAST_LAG_MS);
   void desk.server.refresh(); // reports may have closed or opened
   return state;
 }
@@ -217,7 +217,7 @@ function beforeAfter(desk: Desk, marks: Marks, signal: AbortSignal): { element: 
     after.setAttribute("aria-pressed", String(on));
     desk.overlay.show(marks);
   };
-  const inPast = desk.page.history?.isOpen; // the picture is always one of the live board
+  const inPast = desk.page.history.isOpen; // the picture is always one of the live board
   const before = h("button", { type: "button", "aria-keyshortcuts": "B", title: "B", click: () => show(false) }, inPast ? t("desk.then") : t("desk.before"));
   const after = h("button", { type: "button", click: () => show(true) }, inPast ? t("desk.liveAfter") : t("desk.after"));
   window.addEventListener("keydown", (e) => {

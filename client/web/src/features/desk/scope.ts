@@ -1,7 +1,7 @@
 // Where and when an action applies, and the words for that.
 
-import { spoken, t } from "../../app.js";
-import { dateLocale, serverNow } from "../../page/base/time.ts";
+import { serverNow, spoken, t } from "../../app.js";
+import { dateLocale } from "../../page/base/time.ts";
 import type { Rect, SettingsRecord } from "../../protocol/api.gen.ts";
 import { SIDE_MAX } from "../../protocol/grid.ts";
 import { MINUTE_MS } from "./schedule.ts";

@@ -8,7 +8,7 @@ export const stampSection = (desk: Desk): Part => section(t("desk.stamp"), () =>
 
 function stampChooser(desk: Desk): Child[] {
   const fill = async (holder: HTMLElement) => {
-    const feature = (await desk.page.loadFeature?.("stamp").catch(() => undefined)) as typeof import("../stamp/index.ts") | undefined;
+    const feature = (await desk.page.loadFeature("stamp").catch(() => undefined)) as typeof import("../stamp/index.ts") | undefined;
     holder.replaceChildren(...(feature?.chooser(desk) ?? [hint(t("desk.reload"))]));
     holder.scrollIntoView({ block: "nearest" });
   };

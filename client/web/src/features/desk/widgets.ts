@@ -1,8 +1,7 @@
 // The controls and phrases that the desk's tabs share.
 
-import { h, leftWords, momentWords, numberText, spoken, t, userWords } from "../../app.js";
+import { h, leftWords, momentWords, numberText, serverNow, spoken, t, userWords } from "../../app.js";
 import { isolate } from "../../page/base/bidi.ts";
-import { serverNow } from "../../page/base/time.ts";
 import { NUMBER_FIELD } from "../../page/base/typed.ts";
 import type { Rect } from "../../protocol/api.gen.ts";
 

@@ -23,7 +23,7 @@ const TYPING_MS = 300;
 const SEARCH_CHARS_MAX = 64;
 
 export async function openDirectory(page: PageParts): Promise<void> {
-  const templates = await page.loadTemplates?.();
+  const templates = await page.loadTemplates();
   if (templates) void new DirectoryPanel(page, templates as Templates).refresh();
 }
 
@@ -51,12 +51,12 @@ class DirectoryPanel {
     const found = h("button", { type: "button", id: "group-found-open", "data-t": "group.found", click: () => this.#found() });
     this.#search.addEventListener("input", () => this.#ask(1, TYPING_MS));
     this.#report.addEventListener("click", () => this.#askWhichToReport());
-    const body = h("div", { id: "directory-body" }, templates.groupCards?.cards ?? "", this.#note, this.#list, this.#pager, this.#report);
+    const body = h("div", { id: "directory-body" }, templates.groupCards.cards, this.#note, this.#list, this.#pager, this.#report);
     this.#dialog = openPanel("directory", t("tabs.groups"), h("div", { id: "directory-tools" }, this.#search, found), body);
     this.#search.placeholder = this.#search.ariaLabel = t("directory.search");
     translate(this.#dialog);
     templates.groups.onChange = () => this.#showOwnGroups();
-    templates.groupCards?.opened();
+    templates.groupCards.opened();
     this.#showOwnGroups();
   }
 
@@ -124,7 +124,7 @@ class DirectoryPanel {
 
   #showOwnGroups(): void {
     if (!this.#dialog.open) return;
-    this.#templates.groupCards?.update((id) => this.#cards.has(id));
+    this.#templates.groupCards.update((id) => this.#cards.has(id));
     for (const [id, card] of this.#cards) card.setFollowed(this.#templates.groups.follows(id));
   }
 

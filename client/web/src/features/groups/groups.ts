@@ -1,7 +1,7 @@
 // Groups: templates that editors keep up to date for their followers (docs/groups.md). This folder is part of the templates feature.
 // This file puts the groups' templates into the player's list, and handles links, following and alerts.
 
-import { addTexts, h, setText, t, userWords } from "../../app.js";
+import { addTexts, element, h, setText, t, userWords } from "../../app.js";
 import { browserClock } from "../../engine/clock.ts";
 import { canNotify, notify } from "../../page/base/notification.ts";
 import { loadObject, loadPrefs, saveObject } from "../../page/base/prefs.ts";
@@ -108,7 +108,7 @@ export class Groups {
     this.#applySwitch();
     const entries = this.#entries.update(tracker.all.filter(({ record }) => !this.isHidden(record.id)), this.user, this.#list.settings.palette);
     this.#list.setShared(entries);
-    this.#page.session.setReserving?.(entries.length > 0); // a page that was opened before an upgrade lacks it
+    this.#page.session.setReserving(entries.length > 0);
     this.#updateOffer();
     if (!this.follows(this.#alerted?.group.id)) document.getElementById("group-alert")?.remove();
     this.onChange();
@@ -205,7 +205,7 @@ export class Groups {
 
   /** Makes sure that the player has a user. If that needs their help, it opens the dialog and returns false. */
   async signIn(): Promise<boolean> {
-    await this.#page.session.join?.(); // a page that was opened before an upgrade lacks it
+    await this.#page.session.join();
     if (this.user === "") openAccount();
     return this.user !== "";
   }
@@ -234,7 +234,7 @@ export class Groups {
     this.#page.ui.toast(id === "" ? t("group.left") : joined);
     // The open palette would push the message onto the dots.
     const dismiss = () => this.#page.ui.dismiss(joined);
-    document.getElementById("palette-fold")?.addEventListener("click", dismiss, { once: true });
+    element("palette-fold", HTMLElement).addEventListener("click", dismiss, { once: true });
     return true;
   }
 

@@ -1,7 +1,7 @@
 // The history's bar: the time, a slider, play and pause, and a button back to the live board.
 
-import { element, h, setText, spoken, t, translate } from "../../app.js";
-import { dateLocale, serverNow } from "../../page/base/time.ts";
+import { element, h, serverNow, setText, spoken, t, translate } from "../../app.js";
+import { dateLocale } from "../../page/base/time.ts";
 import type { Replay } from "./replay.ts";
 
 export class Bar {
@@ -32,15 +32,13 @@ export class Bar {
       e.preventDefault(); // or the page would close something else too
       close();
     });
-    // The desk may have added its row. A page that was opened before an upgrade has controls of its own.
-    this.#root.replaceChildren(
+    this.#root.prepend( // the desk may have added its row
       h("div", { class: "what" }, this.#time, this.#moment, this.#note),
       h("button", { id: "history-live", type: "button", class: "primary", "data-t": "history.live", click: close }),
       this.#play,
       this.#slider,
       h("div", { id: "history-ends" }, ...this.#ends),
-      this.#spot,
-      ...this.#root.querySelectorAll(".desk-past"));
+      this.#spot);
     translate(this.#root);
   }
 

@@ -99,7 +99,7 @@ export class History {
   #chooseView(): boolean {
     const before = this.#view;
     const s = this.#session.settings;
-    this.#view = s === null || sentWhole(s) ? undefined : viewOnScreen(this.#stage.camera.sight, s);
+    this.#view = s === null || sentWhole(s) ? undefined : viewOnScreen(this.#stage.camera.viewport, s);
     return this.#view?.query !== before?.query;
   }
 

@@ -61,15 +61,15 @@ export class Minimap {
 
   /** scale is px per tile. The frame snaps to whole px, so that slow panning rarely changes its style. */
   #moveFrame(scale: number): void {
-    const { sight } = this.#camera;
-    const corner = sight.toBoard(0, 0);
+    const { viewport } = this.#camera;
+    const corner = viewport.toBoard(0, 0);
     const { shown } = this.#scene;
     const before = this.#frameRect;
     const { x, y, width, height } = (this.#frameRect = {
       x: Math.round((corner.x - shown.x) * scale),
       y: Math.round((corner.y - shown.y) * scale),
-      width: Math.max(FRAME_PX_MIN, (sight.width / sight.view.zoom) * scale),
-      height: Math.max(FRAME_PX_MIN, (sight.height / sight.view.zoom) * scale),
+      width: Math.max(FRAME_PX_MIN, (viewport.width / viewport.view.zoom) * scale),
+      height: Math.max(FRAME_PX_MIN, (viewport.height / viewport.view.zoom) * scale),
     });
     if (x !== before.x || y !== before.y) this.#frame.style.transform = `translate(${x}px,${y}px)`;
     if (width !== before.width) this.#frame.style.width = `${width}px`;

@@ -1,8 +1,7 @@
 // One card with two views. "Welcome back" sums up what became of the player's tiles. "My tiles" lists and maps them.
 
-import { addTexts, agoWords, element, h, Refused, t } from "../../app.js";
+import { addTexts, agoWords, element, h, Refused, serverNow, t } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
-import { serverNow } from "../../page/base/time.ts";
 import type { MyTilesHost, TemplateProgress } from "../../page/features.ts";
 import type { Scores } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
@@ -106,8 +105,8 @@ export class MyTiles {
 
   /** The list is complete without a rank, so a failure goes unreported. */
   async #loadScores(): Promise<void> {
-    const { session, loadFeature } = this.#host;
-    if (loadFeature === undefined || session.settings?.rankingsOff) return;
+    const { session } = this.#host;
+    if (session.settings?.rankingsOff) return;
     const loader = this.#loader;
     const own = await fetchOwnRanks().catch(() => null);
     if (loader !== this.#loader || own === null || own.loading) return;

@@ -37,7 +37,7 @@ export class Loader {
   async load(): Promise<OwnTile[]> {
     const session = this.#session;
     const isFirstPage = this.#placements.length === 0;
-    const justPlaced = isFirstPage ? (session.justPlaced ?? []) : []; // a page of 0.6.0 lacks the list
+    const justPlaced = isFirstPage ? session.justPlaced : [];
     const page = await fetchUserHistory(session.user, this.#next, PAGE_SIZE);
     this.#next = page.next;
     this.#placements.push(...justPlaced, ...page.items.filter((p) => !p.hidden)); // tally drops the duplicates

@@ -55,7 +55,6 @@ function languageLine(host: SettingsHost): HTMLElement {
   const options = Object.entries(texts).map(([code, table]) => h("option", { value: code, lang: code }, table["settings.ownName"]));
   const automatic = h("option", { value: "", "data-t": "settings.byBrowser" });
   const choose = (language: string) => host.change({ language });
-  document.querySelector("span#language")?.remove(); // see index.html
   const line = selectLine("language", "settings.language", [automatic, ...options], host.prefs.language, choose);
   line.firstElementChild!.prepend(document.querySelector("#menu .globe")!.cloneNode(true));
   return line;

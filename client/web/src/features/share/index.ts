@@ -1,8 +1,7 @@
 // The dialog that shares a spot as a picture, a film or a link, and saves the whole board (docs/templates.md).
 
-import { copyLink, h, openSheet, t, url } from "../../app.js";
+import { copyLink, h, openSheet, serverNow, t, url } from "../../app.js";
 import { chunksToFollow } from "../../engine/subscription.ts";
-import { serverNow } from "../../page/base/time.ts";
 import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
@@ -24,9 +23,9 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   const size = renderer.settings!;
   // The subscription follows the view with a delay, so the live board's scope may still belong to an earlier view.
   const followsView = renderer.board === session.board && !sentWhole(size);
-  const scope = followsView ? chunksToFollow({ ...renderer.scene, viewport: camera.sight }) : renderer.board.scope;
-  const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.sight, size, scope) : null;
-  const wanted = filmOf ?? followed ?? spotInView(camera.sight, size, boardChunks(size.width, size.height));
+  const scope = followsView ? chunksToFollow({ ...renderer.scene, viewport: camera.viewport }) : renderer.board.scope;
+  const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.viewport, size, scope) : null;
+  const wanted = filmOf ?? followed ?? spotInView(camera.viewport, size, boardChunks(size.width, size.height));
   const spot = wanted && overlap(wanted, shownArea(size));
   const { x, y } = filmOf ? { x: filmOf.x + (filmOf.width >> 1), y: filmOf.y + (filmOf.height >> 1) } : camera.spot;
   const link = linkTo({ ...camera.spot, x, y }, location.href);

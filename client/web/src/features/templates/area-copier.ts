@@ -98,7 +98,7 @@ export class AreaCopier implements Tool {
   async #copy(area: Area): Promise<void> {
     const { session, stage, ui } = this.#page;
     if (area.width * area.height > TILES_MAX) return ui.toast(t("template.areaTooLarge", { most: TILES_MAX }));
-    await session.sync?.(); // a page from before an upgrade lacks it
+    await session.sync();
     if (!this.#isLoaded(area)) {
       showArea(stage, area); // a large board loads what is in view
       return ui.toast(t("template.notLoaded"));

@@ -47,17 +47,9 @@ export class Bar {
       this.#skip);
     translate(this.#root);
     this.#next.hidden = true;
-    const pageBar = document.getElementById("palette-fold")?.parentElement;
-    if (pageBar) {
-      pageBar.prepend(this.#root);
-      pageBar.append(this.#next);
-    } else {
-      element("palette", HTMLElement).before(this.#root); // a page from before an upgrade has no such bar
-      new ResizeObserver(() => {
-        page.stage.measure();
-        page.stage.moved();
-      }).observe(this.#root);
-    }
+    const pageBar = element("palette-fold", HTMLElement).parentElement!;
+    pageBar.prepend(this.#root);
+    pageBar.append(this.#next);
     document.addEventListener("keydown", (e) => this.#keyDown(e));
   }
 
@@ -79,7 +71,7 @@ export class Bar {
     this.#next.hidden = !guiding;
     if (hadFocus && wasGuiding !== guiding) this.focus();
     this.#root.classList.toggle("guiding", guiding);
-    palette.setGuided?.(guiding && this.#list.options.pick); // a page from before an upgrade lacks it
+    palette.setGuided(guiding && this.#list.options.pick);
     if (entry === null) return;
     setText(this.#name, nameOf(entry));
     const counted = progress !== null && progress.unseen === 0 && progress.right + progress.wrong > 0;

@@ -66,7 +66,7 @@ export class TemplateGuide implements Guide {
 
   /** How many tiles a press places: one for each saved turn while tiles are wrong, and at least one. */
   get batchSize(): number {
-    const { turns, queue = [], pending } = this.#page.session; // an older page has neither turns nor a queue
+    const { turns, queue, pending } = this.#page.session;
     const { current, only } = this.#list;
     const progress = current?.template.progress;
     const wrong = (only === null ? progress?.wrong : progress?.wrongByColour.get(only)) ?? 0;
@@ -76,7 +76,7 @@ export class TemplateGuide implements Guide {
 
   /** Moves the ring if its tile no longer needs painting. */
   refresh(): void {
-    const { pending, armed, queue = armed === null ? [] : [armed] } = this.#page.session; // a page from before an upgrade has no queue
+    const { pending, queue } = this.#page.session;
     const now = performance.now();
     for (const tile of [...pending, ...queue]) {
       this.#own.set(keyOf(tile), now);
@@ -105,7 +105,6 @@ export class TemplateGuide implements Guide {
   /** Cancels the queued tiles of the player's own template, if a move or a correction has made them wrong. */
   #cancelOutdated(queue: readonly ColouredTile[]): void {
     const { session, ui } = this.#page;
-    if (session.disarmAt === undefined) return; // a page from before an upgrade lacks it
     const idOf = (tile: ColouredTile) => `${keyOf(tile)},${tile.colour}`;
     const wants = (entry: Visible, { x, y, colour }: ColouredTile) => entry.template.colourAt(x, y) === colour;
     const outdated = queue.filter((tile) => {
@@ -203,7 +202,7 @@ export class TemplateGuide implements Guide {
     const candidates = candidatesOf(entry.template, this.#list.boardFor(entry), wantedBy ? tile : null, Math.random, (other) => this.#accepts(other));
     const granted = candidates.length === 0 ? null : (candidates[await this.#groups.reserve(entry.shared.group.id, candidates)] ?? null);
     if (!(await session.release(tile, granted)) || granted === tile) return;
-    ui.dismiss?.(this.#redirection); // a batch may have several. A page from before an upgrade lacks it
+    ui.dismiss(this.#redirection); // a batch may have several
     const at = granted && { x: String(granted.x), y: String(granted.y) };
     this.#redirection = at === null ? t("template.noFreeTile") : t("template.redirected", at);
     ui.toast(this.#redirection);
@@ -235,8 +234,8 @@ export class TemplateGuide implements Guide {
       this.next();
       return false;
     }
-    if (session.queueFull ?? session.armed !== null) {
-      ui.toast(t(session.queue?.length > 1 ? "template.queueFull" : "template.queued"));
+    if (session.queueFull) {
+      ui.toast(t(session.queue.length > 1 ? "template.queueFull" : "template.queued"));
       return false;
     }
     this.#aiming = false;

@@ -44,8 +44,8 @@ const hasEnding = () => "ended" in document.documentElement.dataset;
 export class Templates {
   readonly list: TemplateList;
   readonly groups: Groups;
-  /** The directory shows them. A page that loaded this feature before an upgrade lacks them. */
-  readonly groupCards: GroupCards | undefined;
+  /** The directory shows them. */
+  readonly groupCards: GroupCards;
   readonly #page: PageParts;
   readonly #guide: TemplateGuide;
   readonly #editing: Editing;
@@ -184,7 +184,7 @@ export class Templates {
       this.groups.counted(entry);
     }
     if (entry !== undefined && this.#finish.hasJustFinished(entry.template)) {
-      this.#page.loadFeature?.("celebration").then((f) => f.celebrate(this.#page, nameOf(entry), entry.template), () => {});
+      this.#page.loadFeature("celebration").then((f) => f.celebrate(this.#page, nameOf(entry), entry.template), () => {});
     }
     const finished = this.#counted >= due.length;
     if (finished) this.#endRound();
@@ -278,7 +278,7 @@ export class Templates {
   #paint(entry: Entry): void {
     this.#tool?.end();
     this.#dialog.makeRoom(entry);
-    this.groupCards?.makeRoom();
+    this.groupCards.makeRoom();
     document.getElementById("celebration")?.remove(); // the player has moved on
     const { placing, palette } = this.#page;
     placing.select(null);
@@ -353,7 +353,7 @@ export class Templates {
   }
 
   #report(message: string): void {
-    this.groupCards?.makeRoom();
+    this.groupCards.makeRoom();
     if (this.#dialog.isOpen) this.#dialog.showError(message);
     else this.#page.ui.toast(message);
   }

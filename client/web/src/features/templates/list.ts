@@ -12,7 +12,7 @@ import { gridAt, type Pixels } from "./pixels.ts";
 import { NO_COLOUR, Template, type TemplateBoard } from "./template.ts";
 
 const KEY = "placed.templates";
-/** Older versions kept a single template here. It moves into the list. */
+/** A browser may still have a single template stored under this key. It moves into the list. */
 const SINGLE_KEY = "placed.template";
 /** The template and the colour that the player works on. They are stored apart from the list, so that other tabs keep their own. */
 const CHOICE_KEY = "placed.templateChoice";

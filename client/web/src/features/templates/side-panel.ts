@@ -1,6 +1,6 @@
 // The side panel, which templates, groups and rankings share. Each of them bundles this file, so it holds no state.
 
-import * as app from "../../app.js"; // a page that was opened before an upgrade lacks addSheet
+import { addSheet, element } from "../../app.js";
 
 /** A window with room for the side panel. style.css has the same query. */
 const WIDE = "(min-width: 1000px) and (min-height: 481px)";
@@ -12,9 +12,8 @@ const BUSY = "dialog:modal, .panel [inert], :root[data-desk]";
  * It replaces the open panel. Its tab is the button in index.html whose data-panel is its id.
  */
 export function openPanel(id: string, title: string, ...children: readonly Node[]): HTMLDialogElement {
-  if (app.addSheet === undefined) return app.openSheet(id, title, ...children);
   document.querySelector<HTMLDialogElement>(".panel[open]")?.close();
-  const dialog = app.addSheet(id, title, children);
+  const dialog = addSheet(id, title, children);
   const wide = matchMedia(WIDE);
   const listeners = new AbortController();
   const { signal } = listeners;
@@ -37,7 +36,7 @@ export function openPanel(id: string, title: string, ...children: readonly Node[
     listeners.abort();
     markOpenTab();
   });
-  app.element("tabs", HTMLElement).addEventListener("click", closeByTab, { signal, capture: true });
+  element("tabs", HTMLElement).addEventListener("click", closeByTab, { signal, capture: true });
   document.addEventListener("change", closeByLanguage, { signal, capture: true });
   if (wide.matches && document.querySelector("dialog:modal") === null) {
     dialog.show();

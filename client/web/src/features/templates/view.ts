@@ -9,8 +9,8 @@ import type { Point } from "../../protocol/grid.ts";
 const FILL = 0.7;
 
 /** Returns where a point of the board is in the viewport, in CSS pixels. */
-export function onScreen({ camera: { sight } }: Stage, x: number, y: number): Point {
-  return { x: sight.deviceX(x) / sight.ratio, y: sight.deviceY(y) / sight.ratio };
+export function onScreen({ camera: { viewport } }: Stage, x: number, y: number): Point {
+  return { x: viewport.deviceX(x) / viewport.ratio, y: viewport.deviceY(y) / viewport.ratio };
 }
 
 /** Reports whether a point of the board is in the viewport. */

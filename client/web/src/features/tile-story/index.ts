@@ -1,9 +1,10 @@
 // The part of a tile's card that comes from the node: who placed the tile and for which group, and its earlier
 // placements. page/board/tile-card.ts has the rest of the card.
 
-import { addTexts, agoWords, element, h, hiddenWords, setText, t, timeWords, userWords } from "../../app.js";
+import {
+  addTexts, agoWords, element, h, hiddenWords, serverNow, setText, t, timeWords, userWords,
+} from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
-import { serverNow } from "../../page/base/time.ts";
 import type { Palette } from "../../page/board/palette.ts";
 import type { TileCardEvents } from "../../page/board/tile-card.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";

@@ -1,10 +1,9 @@
 // The card that lists one user's placements, newest first, and outlines them on the board.
 
 import {
-  addTexts, agoWords, element, fetchUserHistory, h, hiddenWords, Refused, setText, t, timeWords, userWords,
+  addTexts, agoWords, element, fetchUserHistory, h, hiddenWords, Refused, serverNow, setText, t, timeWords, userWords,
 } from "../../app.js";
 import type { UserTile } from "../../page/base/api.ts";
-import { serverNow } from "../../page/base/time.ts";
 import type { Palette } from "../../page/board/palette.ts";
 import type { Stage } from "../../page/board/stage.ts";
 import type { Point } from "../../protocol/grid.ts";

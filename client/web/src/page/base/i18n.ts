@@ -3,6 +3,7 @@
 
 import english from "../../../lang/en.json";
 import { AnswerOrder } from "../../engine/answer-order.ts";
+import { loadFile } from "../../engine/scripts.ts";
 import { isolate } from "./bidi.ts";
 
 export type Table = Readonly<Record<string, string>>;
@@ -23,7 +24,7 @@ export function addTexts(tables: Readonly<Record<Language, Table>>): void {
   setLanguage(language, table);
 }
 
-/** Returns the current language. Features use this name, so it has to stay (app.ts). */
+/** Returns the current language. */
 export function spoken(): Language {
   return language;
 }
@@ -45,12 +46,15 @@ export function matchLanguage(wanted: readonly string[]): Language {
   return "en";
 }
 
-/** Loads a language and switches to it. On failure, the current language stays. */
+/** Loads a language and switches to it. On failure, it throws, and the current language stays. */
 export async function loadLanguage(code: Language): Promise<void> {
   const isNewest = languageRequests.ask();
-  const r = code === "en" ? null : await fetch(new URL(`lang/${code}.json`, import.meta.url));
-  if (r?.ok === false) return;
-  const texts = r === null ? english : ((await r.json()) as Table);
+  const fetchTexts = async (address: string) => {
+    const r = await fetch(address);
+    if (!r.ok) throw new Error(r.statusText);
+    return (await r.json()) as Table;
+  };
+  const texts = code === "en" ? english : await loadFile(`lang/${code}.json`, fetchTexts);
   if (isNewest()) setLanguage(code, texts);
 }
 

@@ -1,23 +1,21 @@
 // The time of day by the server's clock, and the locale for dates. Devices often have a wrong clock.
-//
-// Each feature bundles its own copy of this module, because an older page cannot export it (app.ts).
-// So the copies share the clock through a global.
-
-const shared = globalThis as { placedClock?: ServerClock };
+// Features import serverNow from app.js, because their own copy of this module would have no clock.
 
 /** serverMs is the server's time in Unix milliseconds, or null until the server has sent it. */
 interface ServerClock {
   readonly serverMs: number | null;
 }
 
+let serverClock: ServerClock | undefined;
+
 /** Sets the clock that serverNow reads. */
 export function setServerClock(clock: ServerClock): void {
-  shared.placedClock = clock;
+  serverClock = clock;
 }
 
 /** Returns the server's time in Unix milliseconds. Until that is known, it returns the device's. */
 export function serverNow(): number {
-  return shared.placedClock?.serverMs ?? Date.now();
+  return serverClock?.serverMs ?? Date.now();
 }
 
 /**

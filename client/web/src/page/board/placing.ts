@@ -125,10 +125,10 @@ export class Placing {
   onSelect: () => void = () => {};
   /**
    * While this is set, a tap or Enter passes its tile here, instead of selecting or placing. A moderator's tool sets
-   * it to ask for a tile. Do not rename: features use this name.
+   * it to ask for a tile.
    */
   onPick: ((tile: Point) => void) | null = null;
-  /** Opens the list of a user's tiles. Do not rename: features use this name. */
+  /** Opens the list of a user's tiles. */
   onWhose: (user: string) => void = () => {};
   /** Called before placing, to show the board's rules first. If it resolves to false, nothing is placed. */
   mayPlace: () => Promise<boolean> = () => Promise.resolve(true);
@@ -201,7 +201,7 @@ export class Placing {
       return inspectedByMouse ? null : this.#selected;
     }
     // The "ring" is the template's next tile, which is drawn with a ring around it.
-    if (this.#nextTemplateTile !== null) return this.guide?.ringToUncover?.() ?? null;
+    if (this.#nextTemplateTile !== null) return this.guide?.ringToUncover() ?? null;
     return usesTouch() && this.#stage.closeEnough ? this.#session.armed : null; // the newest queued tile
   }
 
@@ -443,7 +443,7 @@ export class Placing {
 
   /** Handles a queued tile that was not sent, because somebody else has given it the same colour. */
   async handleAlreadyRight(tile: ColouredTile): Promise<void> {
-    const replaced = await this.guide?.replace?.(tile); // places the template's next tile instead
+    const replaced = await this.guide?.replace(tile); // places the template's next tile instead
     if (!replaced) this.sender.tell(t("place.alreadyRight", { x: String(tile.x), y: String(tile.y) }));
   }
 

@@ -134,7 +134,7 @@ export class RemoteSession {
     return this.#status.queue;
   }
 
-  /** The newest placement in `queue`, or null if the queue is empty. Do not rename: features use this name. */
+  /** The newest placement in `queue`, or null if the queue is empty. */
   get armed(): ColouredTile | null {
     return this.queue.at(-1) ?? null;
   }
@@ -199,7 +199,6 @@ export class RemoteSession {
   /**
    * Parks the session and sets `keptParked`, so that `wake` does nothing until the next call of `connect`.
    * This method is unrelated to held tiles and to `release`.
-   * Do not rename: features/account calls this method.
    */
   hold(): void {
     this.#keptParked = true;

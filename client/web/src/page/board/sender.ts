@@ -15,7 +15,7 @@ const escapeCancelsText = () => t("place.held");
 export class Sender {
   /**
    * The tiles of the player's last action: a click, Enter or Place. `send` sets this to its one tile. An action with
-   * several tiles sets it after that. Do not rename: features use this name.
+   * several tiles sets it after that.
    */
   lastAction: readonly Point[] = [];
   readonly #session: RemoteSession;

@@ -37,9 +37,6 @@
 //   ZOOM_AIM       8  below this, a click zooms in instead of placing
 //   ZOOM_FINGER   16  below this, the view also zooms in when a finger chooses a tile to place
 //   ZOOM_CLOSE    24  the zoom at which a flight to a tile ends
-//
-// While the nodes are being upgraded, the page may load a feature from another release. So never rename a method or
-// field that a feature uses.
 
 import { Camera, ZOOM_AIM } from "../../engine/camera.ts";
 import type { View } from "../../engine/viewport.ts";
@@ -82,7 +79,7 @@ export class Stage {
   onFrame: () => void = () => {};
   /**
    * While this is set, setSettings ignores settings.openArea, the part of the board that is open to players.
-   * The tiles outside that area are then drawn too. Do not rename: the desk sets this field.
+   * The tiles outside that area are then drawn too. The desk sets this field.
    */
   showsAll = false;
 

@@ -20,7 +20,8 @@ const SAVE_PAUSE_MS = 250;
 const STORAGE_KEY = "placed.view";
 
 /** How the page was opened: "navigate", "reload" or "back_forward". */
-const visitType = () => (performance.getEntriesByType("navigation") as PerformanceNavigationTiming[])[0]?.type;
+export const visitType = () =>
+  (performance.getEntriesByType("navigation") as PerformanceNavigationTiming[])[0]?.type;
 
 /**
  * Reports whether the visitor has followed a link to a spot, a template or a group. After a reload, a spot in the
