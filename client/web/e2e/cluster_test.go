@@ -15,9 +15,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testprocess"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
@@ -79,11 +77,6 @@ func (c *cluster) start(ctx context.Context, serverFlags []string) error {
 			return err
 		}
 	}
-	for _, node := range c.nodes {
-		if err := awaitFeatures(ctx, node); err != nil {
-			return err
-		}
-	}
 	listener, err := net.Listen("tcp", c.address)
 	if err != nil {
 		return err
@@ -91,22 +84,6 @@ func (c *cluster) start(ctx context.Context, serverFlags []string) error {
 	c.proxy = &http.Server{Handler: &httputil.ReverseProxy{Rewrite: c.toNextNode}}
 	go c.proxy.Serve(listener)
 	return nil
-}
-
-// awaitFeatures waits until a node no longer expects older nodes to join. Until then, it refuses newer features.
-func awaitFeatures(ctx context.Context, node *server) error {
-	token, err := os.ReadFile(filepath.Join(node.data, "admin-token"))
-	if err != nil {
-		return err
-	}
-	admin := client.Admin{URL: node.admin, Token: strings.TrimSpace(string(token))}
-	for {
-		status, err := admin.Status(ctx)
-		if err != nil || !strings.Contains(status.Upgrade.Reason, "just started") {
-			return err
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
 }
 
 func copySessionKey(from, to *server) error {

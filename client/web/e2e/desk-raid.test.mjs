@@ -127,17 +127,12 @@ check("a moderator's 120 bans and one wipe are reversed in at most 6 taps", asyn
   await asMo("rollback", { rect: { x: 0, y: 0, width: WIDTH, height: 40 }, since_ms: 1, dry_run: false });
   await until(async () => !clean.equals(await boardPicture()) && (await adminApi("jobs", "GET")).every((job) => job.done));
 
-  await host.route("**/moderators/undo", async (route) => { // as on a board that is held for an earlier release
-    const response = await route.fetch();
-    await route.fulfill({ response, json: { ...(await response.json()), groups_waiting: 2 } });
-  });
   const taps = await countTaps(host, async () => {
     await touch(host, host.locator("#desk-open"));
     await tab(host, "log");
     await checkDesk(host, "log-of-moderator");
     await press(host, "Undo their actions…", entry(host, "Rolled back everybody"));
     await waitVisible(host, "1 rollback · 120 bans");
-    await waitVisible(host, "Decisions about groups that stay for now: 2.");
     await checkDesk(host, "undo-moderator");
     await touch(host, host.getByLabel("Also remove their role"));
     await confirmStep(host);

@@ -83,8 +83,6 @@ test("without rankings the ending has the atlas's totals, and asks again unless 
   }
   const pending = { archived: 0, totals: {}, winners: [], complete: false };
   assert.deepEqual(await findOutcome({ rankings: null, span, atlas: down }, false), pending, "the atlas is being built");
-  const olderSpan = async () => ({ first_ms: 1000, last_ms: 5000 });
-  assert.deepEqual(await findOutcome({ rankings: null, span: olderSpan, atlas }, false), pending, "an older node");
 });
 
 test("a board on which nobody has painted has no ending", async () => {

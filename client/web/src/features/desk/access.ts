@@ -9,8 +9,7 @@ import { signOutButton } from "./person.ts";
 import { hint, item, type Child } from "./widgets.ts";
 
 /** Says in one sentence who can see the board, and who can paint. */
-export function accessSentence(access: Access | undefined): Child {
-  if (access === undefined) return ""; // an older node has answered
+export function accessSentence(access: Access): Child {
   const visibility = access.private ? "private" : "public";
   const sentence = access.players === "anybody"
     ? t(`desk.access.${visibility}Anybody`)

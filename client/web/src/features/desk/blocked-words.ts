@@ -40,8 +40,7 @@ function wordCount(desk: Desk): () => string {
 
 /** The words come with their ID, because the desk's settings may be older or newer than they are. */
 function wordsForm(desk: Desk, saved: BlockedWords): HTMLElement {
-  // A node of 0.6.0 sends no ID.
-  const settingsOf = ({ id = desk.settings.blocked_words_id ?? "" }) => ({ ...desk.settings, blocked_words_id: id });
+  const settingsOf = ({ id = "" }: BlockedWords) => ({ ...desk.settings, blocked_words_id: id });
   const draft = new Draft(desk);
   const editor = new WordEditor(desk, saved.text);
   let base = { text: saved.text, settings: settingsOf(saved) }; // what the text in the field was edited from

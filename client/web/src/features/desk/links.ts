@@ -132,7 +132,7 @@ export function showPersonalLink(desk: Desk, invite: Invite, extra: Child = ""):
 
 /** Tells a guest on paper how to get in without a camera, or after the board has got another address. */
 function typingAdvice(link: string, code: string | undefined): Child[] {
-  if (code === undefined) return [h("small", {}, link)]; // an older node has answered
+  if (code === undefined) return [h("small", {}, link)]; // an invite with a role has no code
   return [
     h("p", {}, t("desk.cards.open"), h("strong", {}, addressText(link))),
     h("p", {}, t("desk.cards.type"), h("code", {}, code)),

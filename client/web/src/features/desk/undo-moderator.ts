@@ -40,10 +40,11 @@ export function confirmUndoModerator(desk: Desk, user: string, atMs = desk.nowMs
       desk.showNotice("good", `${t("desk.reversedAll", { what: reversedText(reversed) || reversedText(plan) })}${demoted}`);
     };
     const what = reversedText(plan);
-    const waiting = plan.groups_waiting ? h("p", {}, t("desk.groupsWaiting", { n: plan.groups_waiting })) : null;
-    if (!what) return { ...plan, area: wholeBoard(desk), summary: [waiting ?? h("p", {}, t("desk.didNothing", { user: userWords(user) }))], run: null };
+    if (!what) {
+      const summary = [h("p", {}, t("desk.didNothing", { user: userWords(user) }))];
+      return { ...plan, area: wholeBoard(desk), summary, run: null };
+    }
     const summary = [h("p", {}, h("strong", {}, what)), hint(changesText(plan.tiles))];
-    if (waiting !== null) summary.push(waiting);
     return { ...plan, area: wholeBoard(desk), summary, run };
   };
   return openPreview(desk, {

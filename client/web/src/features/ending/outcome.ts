@@ -47,13 +47,12 @@ export async function findOutcome(sources: Sources, blank: boolean): Promise<Out
   const span = await sources.span();
   if (span.previous_event) return outcomeOfAtlas(sources, span.previous_event, span.previous_event);
   if (blank || span.first_ms === 0 || counted !== undefined) return null; // at most a host's stamp is on the board
-  const outcome = await outcomeOfAtlas(sources, span.event, 0);
+  const outcome = await outcomeOfAtlas(sources, span.event!, 0);
   return outcome && { ...outcome, complete: outcome.complete && sources.rankings === null };
 }
 
-/** An older node does not tell the number of the current event. */
-async function outcomeOfAtlas(sources: Sources, event: number | undefined, archived: number): Promise<Outcome | null> {
-  const file = event === undefined ? undefined : await sources.atlas(event).catch(() => undefined);
+async function outcomeOfAtlas(sources: Sources, event: number, archived: number): Promise<Outcome | null> {
+  const file = await sources.atlas(event).catch(() => undefined);
   if (file === undefined) return { archived, totals: {}, winners: [], complete: false };
   if (file === null || file.placements === 0) return null;
   const totals = { placements: file.placements, players: file.painters };

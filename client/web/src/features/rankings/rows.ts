@@ -7,7 +7,7 @@ export type Who = "players" | "groups";
 
 export interface Row extends Score {
   readonly name: string;
-  readonly placed: number | undefined; // an older node does not tell
+  readonly placed: number;
   readonly group: string; // a group's ID; "" for a player
   readonly own: boolean; // the player, or the group that they follow
 }
@@ -15,10 +15,10 @@ export interface Row extends Score {
 export function topRows(top: Rankings | null, own: OwnRanks | null, user: string, who: Who): Row[] {
   const lists = top?.event?.standing;
   if (who === "groups") {
-    return (lists?.groups ?? []).map(({ id, name, rank, tiles, placed }) =>
+    return (lists?.groups ?? []).map(({ id, name, rank, tiles, placed = 0 }) =>
       ({ name, rank, tiles, placed, group: id, own: id === own?.group?.id }));
   }
-  return (lists?.players ?? []).map(({ rank, tiles, placed, ...player }) =>
+  return (lists?.players ?? []).map(({ rank, tiles, placed = 0, ...player }) =>
     ({ name: player.display_name ?? player.user, rank, tiles, placed, group: "", own: player.user === user }));
 }
 
