@@ -75,4 +75,7 @@ export async function planClosing(inMs) {
   await settings({}, { plan_remove: plan?.map(({ id }) => id), plan_add: [closing] });
 }
 
-export const control = async (what) => assert.ok((await fetch(`${PLACED_CONTROL_URL}/${what}`, { method: "POST" })).ok, what);
+/** Stops, kills or starts the server, or the node whose control URL is given. */
+export async function control(what, url = PLACED_CONTROL_URL) {
+  assert.ok((await fetch(`${url}/${what}`, { method: "POST" })).ok, what);
+}
