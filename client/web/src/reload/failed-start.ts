@@ -13,9 +13,10 @@ addEventListener("load", () => {
   if (document.getElementById("outdated")?.offsetHeight) return; // this browser is too old to run the script
   const started = root.dataset["ownScript"] && getComputedStyle(root).getPropertyValue("--own-style");
   try {
-    const reloads = started ? 0 : Number(sessionStorage.getItem(KEY)) + 1;
+    if (started) return sessionStorage.removeItem(KEY);
+    const reloads = Number(sessionStorage.getItem(KEY)) + 1;
     sessionStorage.setItem(KEY, String(reloads));
-    if (!started && reloads <= RELOADS_MAX) setTimeout(() => location.reload(), reloads * PAUSE_STEP_MS);
+    if (reloads <= RELOADS_MAX) setTimeout(() => location.reload(), reloads * PAUSE_STEP_MS);
   } catch {
     // Storage is blocked, so nothing would limit the reloads.
   }
