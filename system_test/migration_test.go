@@ -21,7 +21,7 @@ func (n *node) useNextFormat() {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	n.binary, n.env = binary, append(slices.Clone(n.env), "PLACED_MUTANT=next-format")
+	n.binary, n.env = binary, append(slices.Clone(n.env), "PLACED_NEXT_FORMAT=1")
 }
 
 func (n *node) upgradeReport() board.UpgradeReport {

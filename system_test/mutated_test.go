@@ -27,7 +27,7 @@ var mutantPatches = []struct{ file, old, new string }{
 
 // faultyBinary builds placed with faults, once for all tests. Environment variables turn them on: PLACED_CRASH_AT names
 // a crash point, PLACED_CLOCK_FILE shifts the clock, PLACED_KILL_AT_WRITE counts the writes until a kill,
-// and PLACED_MUTANT names a rule to break.
+// PLACED_NEXT_FORMAT adds a step to the migration, and PLACED_MUTANT names a rule to break.
 // The product's code has no hooks for mutants: the patched files exist only for this build.
 var faultyBinary = sync.OnceValues(func() (string, error) {
 	overlay, err := writeOverlay(filepath.Join(binaries, "overlay"))

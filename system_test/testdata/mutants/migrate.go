@@ -7,9 +7,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// With PLACED_MUTANT=next-format, this program stands for a later release. It has one more step, which writes a row.
+// With PLACED_NEXT_FORMAT set, this program stands for a later release. It has one more step, which writes a row.
 func init() {
-	if os.Getenv("PLACED_MUTANT") != "next-format" {
+	if os.Getenv("PLACED_NEXT_FORMAT") == "" {
 		return
 	}
 	convert := func(ctx context.Context, st store.Store) error {

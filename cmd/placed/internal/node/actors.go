@@ -54,7 +54,7 @@ func (n *Node) migrate(ctx context.Context, actorsConfig actors.Config) (err err
 	if _, err := actors.OpenMeta(ctx, n.wrappedStore, wallMs); err != nil {
 		return fmt.Errorf("open the board: %w", err)
 	}
-	config := migrate.Config{Store: n.wrappedStore, Roster: actorsConfig.Roster, Log: n.log}
+	config := migrate.Config{Store: n.store, Roster: actorsConfig.Roster, Log: n.log}
 	if n.member != nil {
 		config.Gossiped = n.member.Formats
 	}
