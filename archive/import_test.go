@@ -16,6 +16,7 @@ import (
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/store/migrate"
 	"github.com/placed-board/placed/store/pebble"
 )
 
@@ -49,6 +50,9 @@ func mustVerify(t *testing.T, st store.Store) board.VerifyReport {
 	})
 	if err != nil || report.Count > 0 {
 		t.Fatalf("verify: %+v, %v", report.Violations, err)
+	}
+	if format, err := migrate.Read(t.Context(), st); format != migrate.Newest() {
+		t.Errorf("the board has format %d (%v), and not the newest", format, err)
 	}
 	return report
 }

@@ -18,10 +18,8 @@ func TestCaptchaOnEdges(t *testing.T) {
 	t.Setenv("PLACED_CAPTCHA_ORIGIN", provider.URL)
 	keys := []string{"--captcha-site-key", testcaptcha.SiteKey, "--captcha-secret-file", tempFile(t, "secret", testcaptcha.Secret+"\r\n")}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	alone := serve(t, keys...)
-	alone.mustCtl("settings", "set", "--captcha")
-	alone.stop()
 	owner := serve(t, slices.Concat(keys, []string{"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote})...)
+	owner.mustCtl("settings", "set", "--captcha")
 	t.Setenv("PLACED_DATA_DIR", "")
 	edge, keyless := serve(t, slices.Concat(keys, []string{"--edge-of", remote})...), serve(t, "--edge-of", remote)
 	join := func(node *testNode, token string) int {

@@ -67,9 +67,7 @@ func TestCorrectFinishedEvent(t *testing.T) {
 	hal.desk("POST", "/finished-events/1", `{}`).want(400)
 	hal.desk("POST", "/finished-events/1", `{"title":"a\nb"}`).want(400, "one line")
 	hal.desk("POST", "/finished-events/2", `{"hidden":true}`).want(404)
-	eventually(t, "the nodes to know each other's level", func() bool {
-		return hal.desk("POST", "/finished-events/1", `{"title":"Spring"}`).status == http.StatusOK
-	})
+	hal.desk("POST", "/finished-events/1", `{"title":"Spring"}`).want(200)
 	guest.wantArchive(1, `"title":"Spring"`, []uint8{5}, 5)
 	if guest.archived(1, "").header.Get("ETag") == before.header.Get("ETag") {
 		t.Error("caches keep the page with the old title")

@@ -94,7 +94,10 @@ func TestNextEvent(t *testing.T) {
 	logoID := decodeReply[map[string]string](hal.desk("POST", "/attachments/logo", logo.String()).want(200))["id"]
 	hal.change(fmt.Sprintf(`"patch":{"title":"Autumn","logo_id":%q}`, logoID)).want(200)
 	hal.desk("POST", "/rollback", `{"rect":{"x":0,"y":0,"width":20,"height":20},"since_ms":1,"dry_run":true}`).want(200, `"tiles":1,`)
-	guest.send("GET", fmt.Sprintf("/api/v1/past/%016x", nodes[1].system.Reader.Epoch()), "").want(200, fmt.Sprintf(`"first_ms":%d`, opened.AtMs))
+	eventually(t, "the guest's node to show the new event's past", func() bool {
+		span := guest.send("GET", fmt.Sprintf("/api/v1/past/%016x", nodes[1].system.Reader.Epoch()), "").want(200)
+		return bytes.Contains(span.body, fmt.Appendf(nil, `"first_ms":%d`, opened.AtMs))
+	})
 
 	hal.desk("POST", "/rollback", fmt.Sprintf(`{"user":"bob","since_ms":1,"until_ms":%d,"dry_run":false}`, end.AtMs-1)).want(202)
 	hal.awaitJobs()

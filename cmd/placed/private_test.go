@@ -48,8 +48,7 @@ func TestPrivateBoardThroughAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	serve(t, "--width=100", "--height=100", "--private").stop() // raises the board's level, so that the owner waits for no older node
-	owner := serve(t, "--private=false", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	owner := serve(t, "--width=100", "--height=100", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", "")
 	edge := serve(t, "--edge-of", remote)
 	owner.settings("set", "--private")

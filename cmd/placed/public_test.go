@@ -49,10 +49,10 @@ func (b *ownerWithEdge) paint(name string, x, y, colour int) {
 	place(b.t, b.owner.login(name), client.PostRequest{X: x, Y: y, Colour: colour})
 }
 
-// change runs a command that needs a feature, which is refused until the owner knows the edge's level.
+// change runs a command in a millisecond of its own.
 func (b *ownerWithEdge) change(args ...string) {
 	awaitClock(b.t, time.Now().UnixMilli())
-	eventually(b.t, fmt.Sprint(args), func() bool { return b.owner.ctl(args...).code == 0 })
+	b.owner.mustCtl(args...)
 	awaitClock(b.t, time.Now().UnixMilli())
 }
 

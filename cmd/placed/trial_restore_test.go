@@ -25,7 +25,7 @@ func TestRehearsalFinishesARemoval(t *testing.T) {
 		url, admin, err := m.Start()
 		must(nil, err)
 		request := client.RemovalRequest{SinceMs: time.Now().UnixMilli(), BanUntilMs: board.BannedForever}
-		for x, name := range []string{"first", "second"} { // the first removal also raises the board's level
+		for x, name := range []string{"first", "second"} {
 			troll := &client.API{URL: url, HTTPClient: admin.HTTPClient}
 			must(troll.Login(ctx, name))
 			must(troll.PostPlacement(ctx, name, client.PostRequest{X: x, Colour: 5}))

@@ -212,9 +212,11 @@ func TestNewFormatWaitsWhileTheRosterIsUnreadable(t *testing.T) {
 		u := o.serve(t, fillOldBoard(t, mem.New()), true)
 		o.set(func() { o.err = store.ErrBusy })
 		time.Sleep(time.Hour)
-		o.set(func() { o.err, o.entry = nil, entryOf070 })
+		o.set(func() { o.err = nil })
+		time.Sleep(goneAfter / 2) // the other nodes may still be reconnecting
+		wantWaiting(t, u, "for a minute")
 		time.Sleep(goneAfter)
-		wantWaiting(t, u, "b:1")
+		wantWaiting(t, u, "")
 	})
 }
 
