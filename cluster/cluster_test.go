@@ -214,7 +214,8 @@ func TestOtherBoardsAreRefused(t *testing.T) {
 			err = n.Join(a.GossipAddress())
 			return n.LockedOut() && isIncompatible(err) // a join may time out instead
 		})
-		if err == nil || !strings.Contains(err.Error(), want) {
+		want = "cluster: join " + a.GossipAddress() + ": " + want
+		if err == nil || err.Error() != want {
 			t.Errorf("error %v, want %q", err, want)
 		}
 	}

@@ -242,8 +242,9 @@ func (c *Cluster) LockedOut() bool { return c.lockedOut.Load() }
 // joinError wraps an error from memberlist. memberlist flattens our errors to text, so this restores them for errors.Is.
 func joinError(address string, err error) error {
 	for _, reason := range incompatibilities {
-		if strings.Contains(err.Error(), reason.Error()) {
-			return fmt.Errorf("cluster: join %s: %w (%w)", address, reason, err)
+		if _, rest, found := strings.Cut(err.Error(), reason.Error()); found {
+			details, _, _ := strings.Cut(rest, "\n") // memberlist lists one error on each line
+			return fmt.Errorf("cluster: join %s: %w%s", address, reason, details)
 		}
 	}
 	if text := err.Error(); strings.Contains(text, "no installed keys could decrypt") || strings.Contains(text, "remote state is not encrypted") {
