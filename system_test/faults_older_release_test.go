@@ -3,9 +3,10 @@
 package system_test
 
 import (
-	"maps"
 	"slices"
 	"strings"
+
+	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // olderNodeStopsTheUpgrade tries to skip a release. A migration would stop the older node in the middle of an event,
@@ -17,12 +18,13 @@ func olderNodeStopsTheUpgrade(tr *trial) {
 	}})
 	staying, replaced := tr.cluster.nodes[0], tr.cluster.nodes[1]
 	tr.stormOn([]*node{staying}, validLoad())
-	address := staying.flags[slices.Index(staying.flags, "--remote-listen")+1]
 	format := staying.storedFormat()
 
 	replaced.stop()
 	replaced.binary = placedBinary
-	tr.tryEachWayIn(replaced, "older release", address)
+	tr.checkRefused(replaced, "with --join", "older release", tr.cluster.gossip[0])
+	address := staying.flags[slices.Index(staying.flags, "--remote-listen")+1] // as the roster has it
+	tr.checkRefusedAsOutsider(replaced, "older release", address)
 	if got := staying.storedFormat(); got != format {
 		tr.t.Errorf("the refused node has changed the board's format from %d to %d", format, got)
 	}
@@ -55,7 +57,8 @@ func olderNodeStaysOut(tr *trial) {
 	late := tr.cluster.nodes[2]
 	late.stop()
 	late.binary = older
-	tr.tryEachWayIn(late, "level 5")
+	tr.checkRefused(late, "with --join", "level 5")
+	tr.checkRefusedAsOutsider(late, "level 5")
 
 	late.binary = placedBinary
 	late.start()
@@ -82,24 +85,49 @@ func olderEdgeStaysOut(tr *trial) {
 	tr.checkNoneFailed()
 }
 
-// tryEachWayIn runs checkRefused for a stopped node on Cassandra: as a member, as a cluster of its own, and alone.
-func (tr *trial) tryEachWayIn(n *node, texts ...string) {
+// olderEdgeLeaves skips a release on an owner and its edge. The two releases must never serve the board together.
+func olderEdgeLeaves(tr *trial) {
+	older := olderRelease.binary(tr.t)
+	o := tr.startOwnerWithEdges(older, 1)
+	tr.stormOn([]*node{o.node}, validLoad())
+	edge := tr.cluster.nodes[1]
+	edge.stop()
+	edge.binary = placedBinary
+	tr.checkRefused(edge, "as an edge", "older release")
+	edge.binary = older
+	edge.start()
+
+	endFault := tr.fault("the owner restarts with this build")
+	o.stop()
+	o.binary = placedBinary
+	o.start()
+	endFault()
+	if code := edge.awaitExit(waitTimeout); code <= 0 {
+		tr.t.Errorf("the older edge has ended with code %d, want a failure", code)
+	}
+
+	edge.binary = placedBinary
+	edge.start()
+	o.awaitEdges(1)
+	tr.finish()
+}
+
+// checkRefusedAsOutsider runs checkRefused for a node that shares only the keyspace with the others.
+func (tr *trial) checkRefusedAsOutsider(n *node, texts ...string) {
 	tr.t.Helper()
-	omitted := map[string][]string{
-		"with --join":    nil,
-		"without --join": {"--join"},
-		"without gossip": {"--join", "--gossip-listen", "--remote-listen"},
+	asMember := slices.Clone(n.flags)
+	dropFlag := func(flag string) {
+		i := slices.Index(n.flags, flag)
+		n.flags = slices.Delete(n.flags, i, i+2)
 	}
-	all := n.flags
-	for _, how := range slices.Sorted(maps.Keys(omitted)) {
-		n.flags = slices.Clone(all)
-		for _, flag := range omitted[how] {
-			i := slices.Index(n.flags, flag)
-			n.flags = slices.Delete(n.flags, i, i+2)
-		}
-		tr.checkRefused(n, how, texts...)
-	}
-	n.flags = all
+	dropFlag("--join")
+	n.setFlag("--gossip-listen", testport.System.Free(tr.t)) // the others would find the node at its usual address
+	tr.checkRefused(n, "without --join", texts...)
+
+	dropFlag("--gossip-listen")
+	dropFlag("--remote-listen")
+	tr.checkRefused(n, "without gossip", texts...)
+	n.flags = asMember
 }
 
 // checkRefused starts a node that has to fail with all the texts in its last line. Everybody must go on placing.

@@ -26,14 +26,15 @@ import (
 
 // upgradeScenarios bring this build together with nodes of earlier releases.
 var upgradeScenarios = []scenario{
-	{name: "short rolling upgrade", short: true, run: upgrade{held: true}.onCassandra},
-	{name: "short rolling upgrade with edges", short: true, run: upgrade{}.withEdges},
+	{name: "short rolling upgrade", short: true, parallel: true, run: upgrade{held: true}.onCassandra},
+	{name: "short rolling upgrade with edges", short: true, parallel: true, run: upgrade{}.withEdges},
 	{name: "rolling upgrade", run: upgrade{crowded: true}.onCassandra},
 	{name: "rolling upgrade of a held board", run: upgrade{crowded: true, held: true}.onCassandra},
 	{name: "rolling upgrade with edges", run: upgrade{crowded: true}.withEdges},
-	{name: "older node stops the upgrade", short: true, run: olderNodeStopsTheUpgrade},
+	{name: "older node stops the upgrade", short: true, parallel: true, run: olderNodeStopsTheUpgrade},
 	{name: "older node stays out", run: olderNodeStaysOut},
 	{name: "older edge stays out", run: olderEdgeStaysOut},
+	{name: "older edge leaves", run: olderEdgeLeaves},
 }
 
 // earlierRelease is a version of placed, and the commit that it is built from.
