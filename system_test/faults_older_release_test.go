@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprogram"
 )
 
 // olderNodeStopsTheUpgrade tries to skip a release. A migration would stop the older node in the middle of an event,
 // and it could never start again.
 func olderNodeStopsTheUpgrade(tr *trial) {
-	older := olderRelease.binary(tr.t)
+	older := testprogram.OlderRelease.Program(tr.t)
 	tr.cluster = startCluster(tr.t, setup{nodes: 2, flags: defaultFlags, configure: func(_ int, n *node) {
 		n.binary = older
 	}})
@@ -29,7 +30,7 @@ func olderNodeStopsTheUpgrade(tr *trial) {
 		tr.t.Errorf("the refused node has changed the board's format from %d to %d", format, got)
 	}
 
-	endFault := tr.fault("both nodes restart with %s", olderRelease.number)
+	endFault := tr.fault("both nodes restart with %s", testprogram.OlderRelease.Number)
 	replaced.binary = older
 	replaced.start()
 	staying.stop()
@@ -51,7 +52,7 @@ func olderNodeStopsTheUpgrade(tr *trial) {
 
 // olderNodeStaysOut starts a machine that has missed two upgrades. It would misread the board and the other nodes.
 func olderNodeStaysOut(tr *trial) {
-	older := olderRelease.binary(tr.t)
+	older := testprogram.OlderRelease.Program(tr.t)
 	tr.cluster = startCluster(tr.t, setup{flags: defaultFlags})
 	tr.stormOn(tr.cluster.nodes[:2], validLoad())
 	late := tr.cluster.nodes[2]
@@ -69,7 +70,7 @@ func olderNodeStaysOut(tr *trial) {
 
 // olderEdgeStaysOut is olderNodeStaysOut for an edge.
 func olderEdgeStaysOut(tr *trial) {
-	older := olderRelease.binary(tr.t)
+	older := testprogram.OlderRelease.Program(tr.t)
 	o := tr.startOwnerWithEdges(placedBinary, 2)
 	tr.stormOn(tr.cluster.nodes[:2], validLoad())
 	late := tr.cluster.nodes[2]
@@ -87,7 +88,7 @@ func olderEdgeStaysOut(tr *trial) {
 
 // olderEdgeLeaves skips a release on an owner and its edge. The two releases must never serve the board together.
 func olderEdgeLeaves(tr *trial) {
-	older := olderRelease.binary(tr.t)
+	older := testprogram.OlderRelease.Program(tr.t)
 	o := tr.startOwnerWithEdges(older, 1)
 	tr.stormOn([]*node{o.node}, validLoad())
 	edge := tr.cluster.nodes[1]

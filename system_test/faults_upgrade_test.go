@@ -9,19 +9,18 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 	"time"
 
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testprogram"
+	"github.com/placed-board/placed/store/migrate"
 )
 
 // upgradeScenarios bring this build together with nodes of earlier releases.
@@ -37,41 +36,6 @@ var upgradeScenarios = []scenario{
 	{name: "older edge leaves", run: olderEdgeLeaves},
 }
 
-// earlierRelease is a version of placed, and the commit that it is built from.
-type earlierRelease struct{ number, commit string }
-
-var (
-	previousRelease = earlierRelease{"0.7.0", "817c29e"} // may share a cluster with this build
-	olderRelease    = earlierRelease{"0.6.0", "cf648e2"} // may not
-)
-
-// previousFormat is the newest format that previousRelease knows. The first upgraded node raises the board to it.
-const previousFormat = 5
-
-// releasesMu keeps tests from building the same release at once.
-var releasesMu sync.Mutex
-
-// binary returns the release's program, which it builds from git's history. Without that history, it skips the test.
-// PLACED_SYSTEM_RELEASES may name a folder of built programs instead, such as placed-0.7.0.
-func (r earlierRelease) binary(t *testing.T) string {
-	t.Helper()
-	releasesMu.Lock()
-	defer releasesMu.Unlock()
-	program := filepath.Join(cmp.Or(os.Getenv("PLACED_SYSTEM_RELEASES"), binaries), "placed-"+r.number)
-	if _, err := os.Stat(program); err == nil {
-		return program
-	}
-	if out, err := exec.CommandContext(t.Context(), "git", "cat-file", "-e", r.commit).CombinedOutput(); err != nil {
-		t.Skipf("git lacks %s: %v. Fetch the whole history, or set PLACED_SYSTEM_RELEASES\n%s", r.number, err, out)
-	}
-	const script = `git -C .. archive "$1" | tar -x -C "$2" && go build -C "$2" -o "$3" ./cmd/placed`
-	build := exec.CommandContext(t.Context(), "sh", "-c", script, "sh", r.commit, t.TempDir(), program)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v\n%s", r.number, err, out)
-	}
-	return program
-}
-
 // storedFormat returns the board's format, as a node of an earlier release reports it.
 func (n *node) storedFormat() int {
 	n.t.Helper()
@@ -83,13 +47,13 @@ func (n *node) storedFormat() int {
 	return *report.Upgrade.Level
 }
 
-// upgrade replaces the nodes of previousRelease one by one.
+// upgrade replaces the nodes of the previous release one by one.
 // Players come through a load balancer, and newcomers keep taking names.
 type upgrade struct {
 	// crowded makes crowdedUsers place. On Cassandra, none of them may be refused, so the cores must be idle.
 	crowded bool
 	// held starts a board on Cassandra with a hold, which keeps it in the oldest format.
-	// Without a hold, the first name raises such a board to previousFormat.
+	// Without a hold, the first name raises such a board to migrate.Previous.
 	held bool
 }
 
@@ -106,7 +70,7 @@ var upgradeFlags = []string{
 }
 
 func (u upgrade) onCassandra(tr *trial) {
-	previous := previousRelease.binary(tr.t)
+	previous := testprogram.PreviousRelease.Program(tr.t)
 	tr.cluster = startCluster(tr.t, setup{flags: upgradeFlags, configure: func(i int, n *node) {
 		n.binary = previous
 		if u.held && i == 0 {
@@ -129,7 +93,7 @@ func (u upgrade) onCassandra(tr *trial) {
 
 // withEdges allows refusals, because nobody can place while the owner restarts.
 func (u upgrade) withEdges(tr *trial) {
-	o := tr.startOwnerWithEdges(previousRelease.binary(tr.t), 2)
+	o := tr.startOwnerWithEdges(testprogram.PreviousRelease.Program(tr.t), 2)
 	crowd := u.startPlayers(tr)
 	tr.checkOldFormat(o.node)
 	tr.upgradeAll(crowd)
@@ -167,18 +131,18 @@ func (u upgrade) startPlayers(tr *trial) *newcomers {
 // checkOldFormat checks on a node of an earlier release that the board still needs a migration.
 func (tr *trial) checkOldFormat(old *node) {
 	tr.t.Helper()
-	if format := old.storedFormat(); format >= previousFormat {
+	if format := old.storedFormat(); format >= migrate.Previous {
 		tr.t.Fatalf("the board has format %d already, so no node would migrate it", format)
 	}
 }
 
-// awaitPreviousFormat waits until a node of previousRelease knows that the board has previousFormat.
+// awaitPreviousFormat waits until a node of the previous release knows that the board has the format migrate.Previous.
 func (tr *trial) awaitPreviousFormat(old *node) {
 	tr.t.Helper()
-	eventually(tr.t, waitTimeout, "the format to rise", func() bool { return old.storedFormat() == previousFormat })
+	eventually(tr.t, waitTimeout, "the format to rise", func() bool { return old.storedFormat() == migrate.Previous })
 }
 
-// upgradeAll upgrades the cluster's nodes in order. The first node goes back to previousRelease once on the way.
+// upgradeAll upgrades the cluster's nodes in order. The first node goes back to the previous release once on the way.
 func (tr *trial) upgradeAll(crowd *newcomers) {
 	nodes := tr.cluster.nodes
 	first, last, previous := nodes[0], nodes[len(nodes)-1], nodes[0].binary

@@ -17,6 +17,7 @@ import (
 
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )
 
@@ -258,10 +259,10 @@ func (s *site) runPreviousRelease() func() {
 	s.alert = "PlacedVersionsDiffer"
 	s.isNamed = func(r board.ClusterReport) bool {
 		return slices.ContainsFunc(r.Members, func(m board.NodeReport) bool {
-			return s.isFaulty(m.Address) && strings.Contains(m.Version, previousRelease.number)
+			return s.isFaulty(m.Address) && strings.Contains(m.Version, testprogram.PreviousRelease.Number)
 		})
 	}
-	binary := previousRelease.binary(s.t)
+	binary := testprogram.PreviousRelease.Program(s.t)
 	return s.reconfigure(func(n *node) { n.binary = binary })
 }
 

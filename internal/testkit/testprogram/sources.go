@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // generatedFolders names the folders that hold no sources.
@@ -17,12 +14,11 @@ var generatedFolders = []string{".git", ".cache", "bin", "results", "node_module
 // Call it in a test that runs the go command: Go's cache of test results does not see what a child process reads.
 // The cache does see the folders that the test lists, with the size and the time of each file.
 func DependOnSources() error {
-	modFile, err := exec.Command("go", "env", "GOMOD").Output()
+	root, err := moduleRoot()
 	if err != nil {
-		return fmt.Errorf("find the module: %w", err)
+		return err
 	}
-	module := os.DirFS(filepath.Dir(strings.TrimSpace(string(modFile))))
-	return fs.WalkDir(module, ".", func(_ string, entry fs.DirEntry, err error) error {
+	return fs.WalkDir(os.DirFS(root), ".", func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return fmt.Errorf("list the sources: %w", err)
 		}
