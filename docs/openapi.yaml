@@ -3738,7 +3738,7 @@ components:
         times_ms: {type: array, description: Unix milliseconds in ascending order., items: {type: integer, format: int64}}
     PastSpan:
       type: object
-      required: [first_ms, last_ms]
+      required: [first_ms, last_ms, event]
       additionalProperties: false
       properties:
         first_ms: {type: integer, format: int64, description: Time of the first placement in Unix milliseconds.}
@@ -4899,7 +4899,7 @@ components:
         founded_ms: {type: integer, format: int64}
     DeskOverview:
       type: object
-      required: [role, url, people, open_reports, jobs_running, settings, frozen_by, frozen_why, ready, reasons, warnings]
+      required: [role, url, people, open_reports, jobs_running, settings, frozen_by, frozen_why, ready, reasons, warnings, access]
       additionalProperties: false
       properties:
         role: {type: string, enum: [moderator, host]}

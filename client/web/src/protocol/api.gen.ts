@@ -10,7 +10,7 @@ export type PastSpan = {
     /** @description Time of the last placement in Unix milliseconds. */
     readonly last_ms: number;
     /** @description The number of the current event. While the board is closed, its atlas is under /archive/. */
-    readonly event?: number;
+    readonly event: number;
     /** @description The number of the last finished event, whose atlas is under /archive/. Omitted if it is hidden, and once the current event has a placement. */
     readonly previous_event?: number;
 };
@@ -1122,7 +1122,7 @@ export type DeskOverview = {
     readonly open_reports: number;
     readonly jobs_running: number;
     readonly settings: SettingsRecord;
-    readonly access?: Access;
+    readonly access: Access;
     /** @description Empty if the board is open or the plan froze it. */
     readonly frozen_by: string;
     readonly frozen_why: string;

@@ -36,7 +36,7 @@ const authFlag = (desk: Desk) => h("code", {}, `--auth ${desk.settings.sign_in}`
 
 function operatorsChoice(desk: Desk): Child[] {
   const reason = t(needsInvites(desk) ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
-  return [accessSentence(desk.server.summary.access!), warning(reason, " ", authFlag(desk))];
+  return [accessSentence(desk.server.summary.access), warning(reason, " ", authFlag(desk))];
 }
 
 function hostsChoice(desk: Desk, current: Choice): Child[] {
@@ -48,7 +48,7 @@ function hostsChoice(desk: Desk, current: Choice): Child[] {
   const needsAccounts = desk.settings.sign_in === "accounts" && current !== "list";
   return [
     h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons),
-    accessSentence(desk.server.summary.access!),
+    accessSentence(desk.server.summary.access),
     current === "list" && losesNames(desk) ? warning(t("desk.joining.namesNotKept")) : "",
     needsAccounts ? warning(t("desk.joining.flagAccounts"), " ", authFlag(desk)) : "",
   ];

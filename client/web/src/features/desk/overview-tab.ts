@@ -26,7 +26,7 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
     ]),
     keyed(stack(), () => problems(desk), () => problems(desk).map((text) => warning(text))),
     ...(desk.isHost ? [hostButtons(desk), afterClosing(desk)] : []),
-    keyed(stack(), () => summary().access, () => [accessSentence(summary().access!)]),
+    keyed(stack(), () => summary().access, () => [accessSentence(summary().access)]),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),
     keyed(h("div"), () => health(desk), () => health(desk).map((line) => hint(line))),
   ];

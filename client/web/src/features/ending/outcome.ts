@@ -47,7 +47,7 @@ export async function findOutcome(sources: Sources, blank: boolean): Promise<Out
   const span = await sources.span();
   if (span.previous_event) return outcomeOfAtlas(sources, span.previous_event, span.previous_event);
   if (blank || span.first_ms === 0 || counted !== undefined) return null; // at most a host's stamp is on the board
-  const outcome = await outcomeOfAtlas(sources, span.event!, 0);
+  const outcome = await outcomeOfAtlas(sources, span.event, 0);
   return outcome && { ...outcome, complete: outcome.complete && sources.rankings === null };
 }
 
