@@ -54,7 +54,7 @@ func (s *Sessions) ReceivePlace(id wire.SessionID, place *wire.Place, sender pla
 		User: userID, Turn: place.Turn, Nonce: place.Nonce, At: board.Point{X: place.X, Y: place.Y},
 	}
 	if code := s.precheck(userID, place.Colour); code != board.CodeOK {
-		s.router.Answer(to, router.Refusal(request, code, 0))
+		s.router.RefuseUnsent(to, request, code)
 		return
 	}
 	request.Colour = board.Colour(place.Colour)
@@ -70,7 +70,9 @@ func (s *Sessions) Shed(id wire.SessionID, place *wire.Place) (refusal board.Pla
 
 // submit sends a placement to the user's core, together with the facts about its sender. Every API passes here.
 func (s *Sessions) submit(request board.PlaceRequest, sender player.Sender, replyTo user.SessionRef) {
-	s.router.Place(user.PlaceTile{Request: request, ReplyTo: replyTo, Facts: sender.Facts, OnTurn: sender.OnTurn})
+	s.router.Place(user.PlaceTile{
+		Request: request, ReplyTo: replyTo, Facts: sender.Facts, OnTurn: sender.OnTurn, Budget: sender.Budget,
+	})
 }
 
 // precheck returns a reason to refuse a placement that is clear without asking the user actor, or CodeOK.

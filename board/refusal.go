@@ -27,6 +27,7 @@ const (
 	CodeLoading    Code = 14
 	CodeDraining   Code = 15
 	CodeClock      Code = 16
+	CodeAddress    Code = 17 // the players at this address have used up the tiles that they share
 )
 
 // Refusal describes how a Code appears in HTTP responses, in metrics and to users.
@@ -56,6 +57,7 @@ var Refusals = [...]Refusal{
 	{CodeLoading, "loading", http.StatusServiceUnavailable, "The board is being loaded."},
 	{CodeDraining, "draining", http.StatusServiceUnavailable, "This server is going down: try again on the next connection."},
 	{CodeClock, "clock", http.StatusServiceUnavailable, "The server's clock is not trusted at the moment."},
+	{CodeAddress, "address", http.StatusTooManyRequests, "Many people share your connection, so your tile has to wait."},
 }
 
 // Refusal returns the code's row of the table. An unknown code, from a newer node, gets the row of CodeBusy.
@@ -69,7 +71,7 @@ func (c Code) Refusal() Refusal {
 // Transient reports whether a retry may succeed soon, or on another node. It is false for CodeCooldown and CodeOK.
 func (c Code) Transient() bool {
 	switch c {
-	case CodeBusy, CodeStore, CodeRate, CodeLoading, CodeDraining, CodeClock:
+	case CodeBusy, CodeStore, CodeRate, CodeLoading, CodeDraining, CodeClock, CodeAddress:
 		return true
 	case CodeOK, CodeCooldown, CodeBounds, CodeColour, CodeFrozen, CodeProtected, CodeBanned, CodeSuperseded, CodeTurn, CodeSignIn,
 		CodeBadMessage:

@@ -14,7 +14,7 @@ const (
 	ProtectedMax         = 256
 	WhyBytesMax          = 300
 	SignInBytesMax       = 16
-	// AddressLimitMax bounds ConnectionsPerAddress, RequestsPerSecond and SignInsPerHour.
+	// AddressLimitMax bounds ConnectionsPerAddress, RequestsPerSecond, SignInsPerHour and PlayersPerAddress.
 	AddressLimitMax = 1_000_000
 	// WholeBoardTilesMax is the largest board that clients can follow in full. On larger boards, they subscribe to the chunks in view.
 	WholeBoardTilesMax = 4_000_000
@@ -106,7 +106,9 @@ type Settings struct {
 	// Limits per IP address; 0: use the value of the node's flag.
 	ConnectionsPerAddress int `json:"connections_per_address,omitempty"` // open connections
 	RequestsPerSecond     int `json:"requests_per_second,omitempty"`     // HTTP requests
-	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new identities, per IPv4 /24 or IPv6 /48
+	SignInsPerHour        int `json:"sign_ins_per_hour,omitempty"`       // new identities
+	// PlayersPerAddress is how many players' tiles one address may place; 0: it depends on who may join (limit.Budgets).
+	PlayersPerAddress int `json:"players_per_address,omitempty"`
 
 	stored document // the stored JSON, if it has fields from a newer release; see settings_stored.go
 }

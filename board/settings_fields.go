@@ -72,6 +72,10 @@ var SettingFields = []SettingField{
 	{Name: "connections_per_address", Label: "connections per address", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},
 	{Name: "requests_per_second", Label: "requests per second", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},
 	{Name: "sign_ins_per_hour", Label: "sign-ins per hour", Kind: SettingCount, Max: AddressLimitMax, Zero: byNodeFlag, Private: true, KeepIfOmitted: true},
+	{
+		Name: "players_per_address", Label: "players per address", Kind: SettingCount, Max: AddressLimitMax,
+		Zero: "the default", Role: RoleHost, Private: true, KeepIfOmitted: true,
+	},
 }
 
 // SettingNamed returns the row of SettingFields with this JSON name.

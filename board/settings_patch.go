@@ -49,6 +49,8 @@ type SettingsPatch struct {
 	RequestsPerSecond     *int `json:"requests_per_second,omitempty"`
 	SignInsPerHour        *int `json:"sign_ins_per_hour,omitempty"`
 
+	PlayersPerAddress *int `json:"players_per_address,omitempty"` // 0: the default
+
 	unknown document // changes to settings that only newer releases know
 }
 

@@ -35,7 +35,8 @@ func (t *turnState) placed(o *board.PlaceOutcome, now time.Time) {
 		return
 	}
 	switch {
-	case o.Verdict == board.VerdictAccepted, o.Verdict == board.VerdictCharged, o.Code == board.CodeCooldown:
+	case o.Verdict == board.VerdictAccepted, o.Verdict == board.VerdictCharged,
+		o.Code == board.CodeCooldown, o.Code == board.CodeAddress:
 		if o.NextTurn >= t.turn || !t.known {
 			t.set(o.NextTurn, o.WaitMs, now)
 		}

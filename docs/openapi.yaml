@@ -553,7 +553,7 @@ paths:
       tags: [people]
       operationId: postAnonymous
       summary: Get an anonymous identity
-      description: A signed-in caller keeps their identity. Each network has a quota of new identities (429 sign_ins). A closed network gets none (403 network).
+      description: A signed-in caller keeps their identity. Each address and network has a quota of new identities (429 sign_ins). A closed network gets none (403 network).
       parameters: [{$ref: "#/components/parameters/Room"}, {$ref: "#/components/parameters/Captcha"}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -3938,6 +3938,7 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        players_per_address: {$ref: "#/components/schemas/SettingPlayersPerAddress"}
         private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
@@ -3977,12 +3978,20 @@ components:
         connections_per_address: {$ref: "#/components/schemas/AddressLimit"}
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
+        players_per_address: {$ref: "#/components/schemas/SettingPlayersPerAddress"}
         private: {type: boolean, description: Only people who are signed in see the board.}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         captcha: {$ref: "#/components/schemas/SettingCaptcha"}
         invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         blocked_words_id: {$ref: "#/components/schemas/SettingBlockedWordsID"}
+    SettingPlayersPerAddress:
+      type: integer
+      minimum: 0
+      maximum: 1000000
+      description: >-
+        How many players' tiles one address may place. If 0 or absent, 10 where anybody may join, 50 with a room code
+        or a guest list, and 4 at a party. Not in the public settings.
     AddressLimit:
       type: integer
       minimum: 0
@@ -4915,6 +4924,8 @@ components:
               url: {type: string}
               adapter: {type: string}
         people: {type: integer}
+        players_per_address: {type: integer, description: "The setting, or else the default that applies."}
+        tiles_wait: {type: boolean, description: Players have recently had to wait for the tiles of their address.}
         open_reports: {type: integer}
         jobs_running: {type: integer}
         settings: {$ref: "#/components/schemas/SettingsRecord"}
@@ -5208,6 +5219,7 @@ components:
         - card_code
         - card_staff
         - clock
+        - address
         - colour
         - conflict
         - connections

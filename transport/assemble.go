@@ -159,6 +159,7 @@ func limitConfig(cfg *Config) limit.Config {
 	return limit.Config{
 		TrustedProxies:        cfg.TrustedProxies,
 		Unlimited:             cfg.Unlimited,
+		Party:                 cfg.Party,
 		ConnectionsPerAddress: cfg.ConnectionsPerAddress,
 		RequestsPerSecond:     cfg.RequestsPerSecond,
 		SignInsPerHour:        cfg.SignInsPerHour,

@@ -209,6 +209,7 @@ func (s *Server) assembleAdmin() {
 		DeskTimeout:        cfg.QueryTimeout,
 		WriteTimeout:       responseTimeout,
 		GuestAddresses:     s.urls.GuestAddresses,
+		PlayersPerAddress:  s.auth.Budgets.Players,
 		Moderation:         deps.Moderation,
 		Groups:             deps.Groups,
 		Events:             deps.Archive,

@@ -73,8 +73,10 @@ type Config struct {
 	// TrustedProxies are the caches and proxies in front of the node. Their connections are not counted.
 	// Only their X-Forwarded-For and X-Forwarded-Proto headers are trusted.
 	TrustedProxies []netip.Prefix
-	// Unlimited addresses are exempt from the limits on connections, requests, sign-ins and a session's message rate.
+	// Unlimited addresses are exempt from the limits on connections, requests, sign-ins, tiles and messages.
 	Unlimited []netip.Prefix
+	// Party says that the players are on the node's own network, where each address is one device.
+	Party bool
 
 	// The next three limits apply unless the board's settings have their own.
 	// The defaults fit 500 people behind one address.
@@ -85,7 +87,8 @@ type Config struct {
 	// RequestsPerSecond bounds the HTTP requests of one address, with a burst of one second's worth.
 	// The live feed and chunks have a larger limit of their own.
 	RequestsPerSecond int
-	// SignInsPerHour bounds the identities handed out to one IPv4 /24 or IPv6 /48, with a burst of one hour's worth.
+	// SignInsPerHour bounds the identities handed out to one IPv4 address or IPv6 /56, with a burst of one hour's worth.
+	// An IPv4 /24 or IPv6 /48 gets twice as many.
 	SignInsPerHour int
 
 	// SessionsMax bounds the websocket sessions of the node.

@@ -84,6 +84,7 @@ func (s *Server) Warnings() []string {
 		}
 	}
 	add(s.clients.Warnings()...)
+	add(s.auth.Budgets.Warning())
 	if s.deps.Certificates != nil {
 		add(s.deps.Certificates.Warning())
 	}

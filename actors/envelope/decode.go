@@ -41,7 +41,7 @@ func Decode(b []byte) (any, error) {
 
 func (d *decoder) message(kind messageKind) any {
 	switch kind {
-	case kindPlaceTile, kindPlaceTileWithFacts, kindRegister, kindForget, kindBan:
+	case kindPlaceTile, kindPlaceTileWithFacts, kindPlaceTileOverBudget, kindRegister, kindForget, kindBan:
 		return d.userMessage(kind)
 	case kindAnswered, kindUserStatus, kindAnsweredWithTurns, kindUserStatusWithTurns:
 		return d.toSession(kind)
@@ -219,13 +219,16 @@ func (d *decoder) userMessage(kind messageKind) any {
 	addressed := user.Addressed{User: d.user()}
 	noForward, ref := d.flag(), d.sessionRef()
 	switch kind {
-	case kindPlaceTile, kindPlaceTileWithFacts:
+	case kindPlaceTile, kindPlaceTileWithFacts, kindPlaceTileOverBudget:
 		r := board.PlaceRequest{
 			User: addressed.User, Turn: d.uint(), Nonce: d.fixed64(), At: d.anyPoint(), Colour: board.Colour(d.byte()),
 		}
 		place := user.PlaceTile{Request: r, ReplyTo: ref, NoForward: noForward}
-		if kind == kindPlaceTileWithFacts {
+		if kind != kindPlaceTile {
 			place.Facts = d.facts()
+		}
+		if kind == kindPlaceTileOverBudget {
+			place.Facts.AddressWaitMs = d.int()
 		}
 		addressed.Message = place
 	case kindRegister:

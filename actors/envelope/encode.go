@@ -50,6 +50,9 @@ const (
 	kindClockProbe
 	kindClockReply
 	kindTurnBegun
+	// kindPlaceTileOverBudget is kindPlaceTileWithFacts, followed by Facts.AddressWaitMs. It is sent only if that is set.
+	// Such a request never places a tile, so its loss only delays an answer.
+	kindPlaceTileOverBudget
 )
 
 // Encode returns the envelope for a message. It panics if messages of this type never travel between nodes.
@@ -183,9 +186,13 @@ func (e *encoder) userMessage(addressed user.Addressed) {
 	switch m := addressed.Message.(type) {
 	case user.PlaceTile:
 		hasFacts := m.Facts != player.Facts{}
-		if hasFacts {
+		overBudget := m.Facts.AddressWaitMs != 0
+		switch {
+		case overBudget:
+			e.kind(kindPlaceTileOverBudget)
+		case hasFacts:
 			e.kind(kindPlaceTileWithFacts)
-		} else {
+		default:
 			e.kind(kindPlaceTile)
 		}
 		e.text(string(addressed.User))
@@ -197,6 +204,9 @@ func (e *encoder) userMessage(addressed user.Addressed) {
 		e.b = append(e.b, byte(m.Request.Colour))
 		if hasFacts {
 			e.facts(m.Facts)
+		}
+		if overBudget {
+			e.int(m.Facts.AddressWaitMs)
 		}
 	case user.RegisterSession:
 		e.kind(kindRegister)

@@ -22,7 +22,8 @@ type attempt struct {
 }
 
 // check returns why the placement is refused at nowMs (Unix milliseconds), or CodeOK.
-// waitMs is the time until the ban ends if the code is CodeBanned, and otherwise the time until the next turn.
+// waitMs is the time until the ban ends if the code is CodeBanned, until the address gets a tile if it is
+// CodeAddress, and otherwise until the next turn.
 //
 // The user's core calls check for each request. The shard calls it again when it commits the placement, because the
 // settings or the ban may have changed in between.
@@ -37,6 +38,9 @@ func (a attempt) check(nowMs int64, rules *partition.Rules, node partition.Node)
 	}
 	if waitMs > 0 {
 		return board.CodeCooldown, waitMs
+	}
+	if a.facts.AddressWaitMs > 0 {
+		return board.CodeAddress, a.facts.AddressWaitMs
 	}
 	return board.CodeOK, 0
 }

@@ -30,6 +30,8 @@ type PlaceTile struct {
 	// OnTurn gives the transport the turn and the previous placement's time, for its record of players' networks.
 	// OnTurn is called after the user's checks pass. It may be nil. Package router carries the call between nodes.
 	OnTurn player.OnTurn
+	// Budget is the address's, or nil. The router of the session's node turns it into Facts.AddressWaitMs.
+	Budget player.Budget
 }
 
 // RegisterSession subscribes a session to the user's status. From: a subscriber, again after each membership change.

@@ -99,6 +99,7 @@ var protectingSettings = []setting{
 	plainSetting(AddressLimits, "connections_per_address"),
 	plainSetting(AddressLimits, "requests_per_second"),
 	plainSetting(AddressLimits, "sign_ins_per_hour"),
+	plainSetting(AddressLimits, "players_per_address"),
 	plainSetting(GroupsOff, "groups_off"),
 	plainSetting(RankingsOff, "rankings_off"),
 	plainSetting(Curtain, "curtain"),

@@ -108,7 +108,7 @@ var turnOn = map[Protection]edit{
 	BlockedWords:      set(`"blocked_words_id":"words"`),
 	NewcomerWait:      set(`"newcomer_wait_ms":5`),
 	KeepNames:         set(`"keep_names":true`),
-	AddressLimits:     set(`"connections_per_address":1,"requests_per_second":2,"sign_ins_per_hour":3`),
+	AddressLimits:     set(`"connections_per_address":1,"requests_per_second":2,"sign_ins_per_hour":3,"players_per_address":4`),
 	Pause:             set(paused),
 	ProtectedAreas:    set(`"protected":[{"width":2,"height":2}]`),
 	GroupsOff:         set(`"groups_off":true`),

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -85,13 +84,7 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 		if mode == auth.Open && c.EdgeOf == "" && server.Auth().Links.HostCode() != "" { // a board with a host is past its first try
 			fmt.Fprint(s.Out, newcomerTips)
 		}
-		return
 	}
-	if mode != auth.Open {
-		return
-	}
-	fmt.Fprintf(s.Err, "WARNING: --auth=open on an address that others reach: anybody can avoid the cooldown by signing in under a new name. "+
-		"New identities are limited to %d per hour for each network; the host can add a room code and a wait for newcomers.\n", cmp.Or(settings.SignInsPerHour, c.SignInsPerHour))
 }
 
 // boardHosts returns the hosts under which people reach a listener on address.

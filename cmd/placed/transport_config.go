@@ -17,6 +17,7 @@ func (c *serveCommand) transportConfig(mode string) (transport.Config, error) {
 	config := transport.DefaultConfig()
 	config.Listen, config.AdminListen, config.Version, config.Web = c.Listen, c.AdminListen, version(), web.FS()
 	config.SecondListen = c.secondListen
+	config.Party = c.isParty
 	config.Unlimited, config.ConnectionsPerAddress = prefixes(c.Unlimited), c.ConnectionsPerAddress
 	config.RequestsPerSecond, config.SignInsPerHour = c.RequestsPerSecond, c.SignInsPerHour
 	config.MessagesPerSecond, config.SessionsMax = c.MessagesPerSecond, sessionsWithin(c.SessionsMax, openFileLimit())

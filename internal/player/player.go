@@ -9,6 +9,8 @@ import "github.com/placed-board/placed/board"
 // Facts are what a sign-in says about a person. The zero value is a player who has no role and never had to wait.
 type Facts struct {
 	Role board.Role
+	// AddressWaitMs is how long the person's address has to wait for its next tile. The router takes it from the Budget.
+	AddressWaitMs int64
 
 	// The fields below are zero unless the board made newcomers wait when this person arrived.
 
@@ -21,7 +23,19 @@ type Facts struct {
 type Sender struct {
 	Facts  Facts
 	OnTurn OnTurn // may be nil
+	Budget Budget // nil if the person shares no budget
 }
+
+// Budget has the tiles that the players at one address share.
+type Budget interface {
+	// Reserve holds a tile for one request. If there is none, waitMs says when to try again.
+	// In both cases, the caller must call settle exactly once. Neither function blocks.
+	Reserve() (waitMs int64, settle Settle)
+}
+
+// Settle ends a reservation. placed says whether the request has placed a new tile; otherwise the tile goes back.
+// refusal is CodeOK unless the request was refused.
+type Settle = func(placed bool, refusal board.Code)
 
 // OnTurn is called when a new placement has passed the user actor's checks. It gets the placement's turn, and the time
 // of the user's previous placement in Unix milliseconds. These values save the transport a read of the store.

@@ -84,6 +84,8 @@ type Deps struct {
 	GuestURL func(*http.Request) string
 	// GuestAddresses returns the page's address in each of the machine's networks. A host may prefer one to GuestURL.
 	GuestAddresses func(*http.Request) []GuestAddress
+	// PlayersPerAddress returns how many players one address counts as.
+	PlayersPerAddress func() int
 
 	// Memory bounds the size of logos and stamps.
 	Memory memlimit.Limit

@@ -3,6 +3,8 @@ package admin
 import (
 	"context"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/moderation"
@@ -10,6 +12,7 @@ import (
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -28,6 +31,9 @@ type Overview struct {
 	Reasons     []string             `json:"reasons"` // why the node is not ready
 	Warnings    []string             `json:"warnings"`
 
+	PlayersPerAddress int  `json:"players_per_address"` // the setting, or else the default that applies
+	TilesWait         bool `json:"tiles_wait"`          // on some node, players have recently waited for that limit
+
 	Backup    *board.BackupStatus `json:"backup,omitempty"`
 	Addresses []GuestAddress      `json:"addresses,omitempty"` // for hosts: the choices for URL
 }
@@ -44,6 +50,7 @@ type deskOverview struct {
 	moderation     *moderation.Service
 	registry       *people.Service
 	status         func(context.Context) board.Status // describes this node
+	players        func() int                         // for Overview.PlayersPerAddress
 	guestURL       func(*http.Request) string         // for Overview.URL
 	guestAddresses func(*http.Request) []GuestAddress // for Overview.Addresses
 }
@@ -72,6 +79,12 @@ func (h *deskOverview) getOverview(w http.ResponseWriter, r *http.Request) error
 		Warnings: status.Warnings,
 		Backup:   status.Backup,
 	}
+	// The desk has its own words and a button for this warning. Other nodes report it only as a sentence.
+	overview.Warnings = slices.DeleteFunc(overview.Warnings, func(warning string) bool {
+		return strings.Contains(warning, limit.PlayersAdvice)
+	})
+	overview.TilesWait = len(overview.Warnings) < len(status.Warnings)
+	overview.PlayersPerAddress = h.players()
 	if overview.Role == board.RoleHost {
 		overview.Addresses = h.guestAddresses(r)
 	}

@@ -141,6 +141,7 @@ func deskOnlyRoutes(deps *Deps) []route.Route {
 			status:         deps.Status,
 			guestURL:       deps.GuestURL,
 			guestAddresses: deps.GuestAddresses,
+			players:        deps.PlayersPerAddress,
 		},
 		&moderate.Log{Moderation: deps.Moderation, Names: deps.Registry.Directory},
 	)

@@ -6,6 +6,7 @@ import (
 	"github.com/placed-board/placed/transport/auth/accounts"
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/auth/qrcode"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -21,6 +22,7 @@ type Authenticator struct {
 	Newcomers      *Newcomers      // decides who may have a new identity
 	Captcha        *captcha.Gate   // checks the captchas of newcomers
 	Origins        *Origins        // records the networks that players come from
+	Budgets        *limit.Budgets  // limits the tiles of those who have made their own identity
 	RegistryErrors *RegistryErrors // turns the registry's errors into answers
 
 	// The ways to sign in.
@@ -84,6 +86,7 @@ func New(cfg Config, deps Deps) *Authenticator {
 		Newcomers:      parts.newcomers,
 		Captcha:        parts.captcha,
 		Origins:        parts.origins,
+		Budgets:        limit.NewBudgets(deps.Clients, parts.identifier.Access),
 		RegistryErrors: parts.registryErrors,
 
 		Anonymous: newAnonymousSignIn(cfg, deps, parts),

@@ -91,6 +91,7 @@ func (i *Identifier) checkEntry(who Identity, entry board.NameEntry, entryErr er
 		return Identity{}, board.ErrNameTaken
 	}
 	who.Role = entry.Role
+	who.invited = entry.SignIn == ""
 	who.sinceMs = entry.AtMs
 	who.waitMs = entry.WaitMs
 	return who, nil

@@ -20,6 +20,11 @@ type Identity struct {
 	entryID string // the ID of the user's entry in the registry; "" if they own no name
 	sinceMs int64  // when the user arrived, in Unix milliseconds
 	waitMs  int64  // the delay before a newcomer's first placement, as the settings had it at sinceMs
+	invited bool   // the entry is an invite, such as a card, and not a name that the user has chosen
+
+	// byAddress is set if only a program's address has proven that it owns the name. A neighbour has the same address,
+	// so this sign-in may play, but may not see or replace the user's link, or erase the user.
+	byAddress bool
 
 	// watchForClaim is set for somebody who only uses a name. Their sign-in ends if another person claims that name.
 	// Checking for that costs reads of the store, so it is not set at unlimited addresses.
@@ -56,6 +61,8 @@ func identityOfOwner(entry board.NameEntry) Identity {
 		entryID: entry.ID,
 		sinceMs: entry.AtMs,
 		waitMs:  entry.WaitMs,
+
+		byAddress: entry.ByAddress,
 	}
 	if entry.ExpiresMs != 0 {
 		who.Expires = time.UnixMilli(entry.ExpiresMs)

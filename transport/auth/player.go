@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/people/networks"
@@ -14,12 +15,14 @@ import (
 type Player struct {
 	Identity
 	network networks.Origin
+	budget  player.Budget // of their address; nil if it has none
 	auth    *Authenticator
 }
 
 // Player returns the Player of a request whose identity is who.
 func (a *Authenticator) Player(r *http.Request, who Identity) *Player {
-	return &Player{Identity: who, network: a.Origins.Of(r), auth: a}
+	budget := a.Budgets.Of(a.Identifier.clients.Of(r))
+	return &Player{Identity: who, network: a.Origins.Of(r), budget: budget, auth: a}
 }
 
 // SignedOut reports whether the player's sign-in has ended. See Identifier.SignedOut.
@@ -41,5 +44,11 @@ func (p *Player) Facts() player.Facts {
 // Call it once for each placement. It does not block.
 func (p *Player) BeginPlacement() player.Sender {
 	onTurn := p.auth.Origins.networks.Record(p.User, p.network, p.sinceMs)
-	return player.Sender{Facts: p.Facts(), OnTurn: onTurn}
+	sender := player.Sender{Facts: p.Facts(), OnTurn: onTurn}
+	// Only in mode Open can people make their own identities. Guests with a card and the staff are known to the host.
+	isKnown := p.auth.Mode() != Open || p.invited || sender.Facts.Role != board.RoleNone
+	if !isKnown {
+		sender.Budget = p.budget
+	}
+	return sender
 }

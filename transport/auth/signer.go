@@ -49,6 +49,7 @@ const (
 	flagAnonymous = 1 << iota
 	flagEntry     // extra is the ID of the user's entry
 	flagArrival   // extra is the time of arrival in Unix milliseconds, and then the newcomer's wait in seconds
+	flagByAddress // Identity.byAddress
 )
 
 // waitBits is how many of the lowest bits of extra hold the newcomer's wait.
@@ -107,6 +108,9 @@ func (s *Signer) Seal(who Identity) string {
 	if who.Anonymous {
 		payload[flagsOffset] = flagAnonymous
 	}
+	if who.byAddress {
+		payload[flagsOffset] |= flagByAddress
+	}
 	binary.BigEndian.PutUint64(payload[expiryOffset:], uint64(who.Expires.Unix()))
 	switch {
 	case who.hasEntry():
@@ -149,6 +153,7 @@ func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	flags := payload[flagsOffset]
 	extra := payload[extraOffset:userOffset]
 	who := Identity{User: user, Anonymous: flags&flagAnonymous != 0, Expires: time.Unix(expires, 0)}
+	who.byAddress = flags&flagByAddress != 0
 	switch {
 	case flags&flagEntry != 0:
 		who.entryID = hex.EncodeToString(extra)

@@ -191,7 +191,7 @@ type ownLink struct {
 	User        board.UserID `json:"user"`
 	DisplayName board.Name   `json:"display_name,omitempty"`
 	Anonymous   bool         `json:"anonymous"`
-	Link        string       `json:"link"` // "" unless the caller owns their name
+	Link        string       `json:"link"` // "" unless the caller owns their name by more than an address
 }
 
 // postLink answers POST /api/v1/link with the caller's personal link. It is a POST so that nothing caches it.
@@ -201,7 +201,7 @@ func (s *LinkSignIn) postLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	answer := ownLink{User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous}
-	if who.hasEntry() {
+	if who.hasEntry() && !who.byAddress {
 		answer.Link = s.URL(who.entryID)
 	}
 	return httpjson.Write(w, http.StatusOK, answer)

@@ -21,6 +21,7 @@ import (
 type Config struct {
 	TrustedProxies        []netip.Prefix
 	Unlimited             []netip.Prefix
+	Party                 bool
 	ConnectionsPerAddress int
 	RequestsPerSecond     int
 	SignInsPerHour        int
@@ -38,7 +39,8 @@ type Clients struct {
 	refusalLog *refusalLog
 
 	addresses *clientTable // keyed by IPv4 address or IPv6 /64: connections and requests
-	signIns   *clientTable // keyed by IPv4 /24 or IPv6 /48: identities
+	signIns   *clientTable // keyed by siteOf: identities
+	networks  *clientTable // keyed by IPv4 /24 or IPv6 /48: identities
 	failures  *clientTable // keyed by address: wrong admin tokens
 	reads     *clientTable // keyed by address: seconds and chunks
 	caches    *clientTable // keyed by a trusted proxy's address: seconds
@@ -76,6 +78,7 @@ func NewClients(
 		refusalLog: newRefusalLog(log, set),
 		addresses:  newClientTable(addressesMax, time.Second),
 		signIns:    newClientTable(addressesMax, time.Hour),
+		networks:   newClientTable(addressesMax, time.Hour),
 		failures:   newClientTable(addressesMax, time.Minute),
 		reads:      newClientTable(addressesMax, readsWindow),
 		caches:     newClientTable(addressesMax, cacheWindow),
@@ -96,26 +99,6 @@ func (l *Clients) requestsPerSecond() int {
 
 func (l *Clients) signInsPerHour() int {
 	return cmp.Or(l.settings().SignInsPerHour, l.cfg.SignInsPerHour)
-}
-
-// Prefixes that share a limit. An IPv6 customer usually controls a whole /64.
-const (
-	addressBits4, addressBits6 = 32, 64
-	signInBits4, signInBits6   = 24, 48
-)
-
-// prefixOf returns the address's prefix of bits4 or bits6 bits; IPv4 in IPv6 counts as IPv4.
-func prefixOf(addr netip.Addr, bits4, bits6 int) netip.Prefix {
-	addr = addr.Unmap().WithZone("")
-	bits := bits6
-	if addr.Is4() {
-		bits = bits4
-	}
-	p, err := addr.Prefix(bits)
-	if err != nil {
-		return netip.Prefix{} // no address at all: all such clients share one entry
-	}
-	return p
 }
 
 func (l *Clients) exempt(addr netip.Addr) bool {
@@ -181,12 +164,16 @@ func (l *Clients) TakeCost(r *http.Request, cost int) error {
 
 // TakeSignIn counts a new identity against the address's quota.
 func (l *Clients) TakeSignIn(r *http.Request) error {
-	wait, ok := l.takeSignIn(l.Of(r).Addr, time.Now())
+	client := l.Of(r)
+	if client.Unlimited {
+		return nil
+	}
+	wait, ok := l.takeSignIn(client.Addr, time.Now())
 	if ok {
 		return nil
 	}
-	detail := fmt.Sprintf("%d new guests an hour may come from one network: the next one in %v",
-		l.signInsPerHour(), roundUp(wait))
+	detail := fmt.Sprintf("%d new guests an hour may come from one address, and %d from one network: the next one in %v",
+		l.signInsPerHour(), addressesPerNetwork*l.signInsPerHour(), roundUp(wait))
 	p := problem.New(problem.SignIns, detail)
 	p.RetryAfterMs = max(wait.Milliseconds(), 1)
 	return p
@@ -211,13 +198,20 @@ func (l *Clients) takeRequests(addr netip.Addr, now time.Time, cost int) (time.D
 	return wait, ok
 }
 
-// takeSignIn takes one identity from the address's quota.
+// addressesPerNetwork is how many addresses' sign-ins a network gets. So one address cannot use up its neighbours'.
+const addressesPerNetwork = 2
+
+// takeSignIn takes one identity from the quotas of an address and of its network.
 func (l *Clients) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
-	if l.exempt(addr) {
-		return 0, true
-	}
 	perHour := l.signInsPerHour()
-	wait, ok := l.signIns.take(prefixOf(addr, signInBits4, signInBits6), now, 1, perHour)
+	site := l.siteOf(addr)
+	wait, ok := l.signIns.take(site, now, 1, perHour)
+	if ok {
+		wait, ok = l.networks.take(prefixOf(addr, networkBits4, networkBits6), now, 1, addressesPerNetwork*perHour)
+		if !ok {
+			l.signIns.take(site, now, -1, perHour)
+		}
+	}
 	if !ok {
 		l.refusalLog.record(SignIns, perHour, addr)
 	}
@@ -232,9 +226,3 @@ const AdminFailuresPerMinute = 10
 func (l *Clients) TakeAdminFailure(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	return l.failures.take(prefixOf(addr, addressBits4, addressBits6), now, 1, AdminFailuresPerMinute)
 }
-
-// Prefix returns the addresses that count as the client's own: one for IPv4, and a /64 for IPv6.
-func (c *Conn) Prefix() netip.Prefix { return prefixOf(c.Addr, addressBits4, addressBits6) }
-
-// Network returns the client's network: a /24 for IPv4, and a /48 for IPv6.
-func (c *Conn) Network() netip.Prefix { return prefixOf(c.Addr, signInBits4, signInBits6) }

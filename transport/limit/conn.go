@@ -1,6 +1,7 @@
 package limit
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http"
@@ -66,8 +67,9 @@ type Conn struct {
 	closed    atomic.Bool
 	watcher   atomic.Bool // it is counted among the connections of direct watchers
 
-	// For a request from a trusted proxy, Resolve creates a stand-in Conn with the client's address and these fields.
+	// For a request from a proxy, Resolve creates a stand-in Conn with the client's address and these fields.
 	proxy     *Conn  // the proxy's connection; nil for all others
+	trusted   bool   // the proxy is in Config.TrustedProxies
 	forwarded string // how X-Forwarded-For was used, such as forwardedClaimed
 	HTTPS     bool   // the client reached the proxy over TLS
 }
@@ -110,7 +112,7 @@ func ConnContext(ctx context.Context, nc net.Conn) context.Context {
 	}
 }
 
-// Of returns the connection of a request, or a stand-in with the client's address behind a trusted proxy.
+// Of returns the connection of a request, or a stand-in with the client's address behind a proxy.
 func (l *Clients) Of(r *http.Request) *Conn {
 	if c, ok := r.Context().Value(connKey{}).(*Conn); ok {
 		return c
@@ -124,4 +126,7 @@ func (l *Clients) Of(r *http.Request) *Conn {
 }
 
 // Proxied reports whether the request came through a trusted proxy.
-func (c *Conn) Proxied() bool { return c.proxy != nil }
+func (c *Conn) Proxied() bool { return c.trusted }
+
+// Peer returns the address at the other end of the socket. Behind a proxy, it is the proxy's.
+func (c *Conn) Peer() netip.Addr { return cmp.Or(c.proxy, c).Addr }

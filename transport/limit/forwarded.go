@@ -16,6 +16,9 @@ import (
 
 // Behind a proxy, every connection comes from the proxy's address.
 // The node trusts X-Forwarded-For only from Config.TrustedProxies. From others, it ignores and counts the header.
+//
+// Loopback lies in between. A proxy on this machine would otherwise free all its clients from the limits, so the last
+// entry of its header counts for them. But nobody has vouched for that proxy: its header grants nothing.
 
 // forwardedHopsMax is how many proxies in a row are followed. A longer chain counts as malformed.
 const forwardedHopsMax = 16
@@ -28,30 +31,35 @@ const (
 
 // Labels of placed_forwarded_requests_total.
 const (
-	forwardedUsed      = "used"      // a trusted proxy named the client
+	forwardedUsed      = "used"      // a trusted or local proxy named the client
 	forwardedClaimed   = "claimed"   // the same, but the client had sent addresses too
-	forwardedMalformed = "malformed" // a trusted proxy sent an invalid header
+	forwardedMalformed = "malformed" // a trusted or local proxy sent an invalid header
 	forwardedNone      = "none"      // a trusted proxy sent no header
 	forwardedUntrusted = "untrusted" // the header came from somebody else and is ignored
 )
 
-// Resolve returns the request with its true address, if a trusted proxy reports one. Of then returns that address.
+// Resolve returns the request with its true address, if a trusted or local proxy reports one. Of then returns it.
 func (l *Clients) Resolve(r *http.Request) *http.Request {
 	values := r.Header[forwardedFor]
 	peer := l.Of(r)
-	if !contains(l.cfg.TrustedProxies, peer.Addr) {
+	trusted := contains(l.cfg.TrustedProxies, peer.Addr)
+	isLocalProxy := peer.Addr.IsLoopback() && len(values) > 0
+	if !trusted && !isLocalProxy {
 		if len(values) > 0 {
 			l.forwarded[forwardedUntrusted].Inc()
 		}
 		l.detectProxy(r, peer)
 		return r
 	}
-	addr, result := clientOf(peer.Addr, values, l.cfg.TrustedProxies)
-	l.forwarded[result].Inc()
-	client := &Conn{
-		Conn: peer.Conn, clients: l, Addr: addr, Unlimited: l.exempt(addr), proxy: peer, forwarded: result,
-		HTTPS: strings.EqualFold(r.Header.Get(forwardedProto), "https"),
+	client := &Conn{Conn: peer.Conn, clients: l, proxy: peer, trusted: trusted}
+	if trusted {
+		client.Addr, client.forwarded = clientOf(peer.Addr, values, l.cfg.TrustedProxies)
+		client.Unlimited = l.exempt(client.Addr)
+		client.HTTPS = strings.EqualFold(r.Header.Get(forwardedProto), "https")
+	} else {
+		client.Addr, client.forwarded = clientOf(peer.Addr, values, nil)
 	}
+	l.forwarded[client.forwarded].Inc()
 	l.detectProxy(r, client)
 	return r.WithContext(context.WithValue(r.Context(), connKey{}, client))
 }
@@ -117,8 +125,7 @@ func (l *Clients) suspectsProxy() bool {
 
 // noLimitsAdvice is the warning about a proxy that hides its clients' addresses.
 const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, " +
-	"because it hides their addresses: " +
-	"let it send X-Forwarded-For, and start placed with --trusted-proxies and the proxy's address"
+	"because it hides their addresses: let it send X-Forwarded-For"
 
 // warnNoLimits logs noLimitsAdvice once.
 func (l *Clients) warnNoLimits(addr netip.Addr) {

@@ -19,6 +19,7 @@ const (
 	Connections    = "connections_per_address"
 	Requests       = "requests_per_second"
 	SignIns        = "sign_ins_per_hour"
+	Players        = "players_per_address"
 	Messages       = "messages_per_second"
 	Sessions       = "sessions_max"
 	DirectWatchers = "direct_watchers_max"
@@ -29,14 +30,19 @@ const (
 	Files          = "open_files" // of the operating system
 )
 
+// PlayersAdvice is the warning about players who wait for the budget of their address.
+const PlayersAdvice = "tiles have to wait: too many players at one address, or one person under many names. " +
+	"To allow more: placed ctl settings set --players-per-address NUMBER"
+
 // limitAdvice says for each limit what happened, and how an operator allows more.
 var limitAdvice = map[string]string{
 	Connections: "people are turned away: too many connections from one address. " +
 		"To allow more: placed ctl settings set --connections-per-address NUMBER",
 	Requests: "people are turned away: too many requests from one address. " +
 		"To allow more: placed ctl settings set --requests-per-second NUMBER",
-	SignIns: "new guests are turned away: too many from one network. " +
+	SignIns: "new guests are turned away: too many from one address or network. " +
 		"To allow more: placed ctl settings set --sign-ins-per-hour NUMBER",
+	Players: PlayersAdvice,
 	Messages: "messages are refused: too many in one session. " +
 		"To allow more, start placed with a higher --messages-per-second",
 	Sessions: "people are turned away: this node has too many sessions. " +
@@ -74,7 +80,7 @@ func newRefusalLog(log *slog.Logger, set *counters.Set) *refusalLog {
 		loggedAt: map[string]time.Time{},
 		unlogged: map[string]int{},
 		counter: set.Vec("placed_turned_away_total",
-			"Connections, requests, sign-ins and messages that a limit has refused, by limit.",
+			"Connections, requests, sign-ins, tiles and messages that a limit has refused, by limit.",
 			"limit", slices.Collect(maps.Keys(limitAdvice))...),
 	}
 }
@@ -118,13 +124,13 @@ func (r *refusalLog) record(limit string, allowed int, who any) {
 // warningTTL is how long a refusal stays in the operators' status.
 const warningTTL = 10 * time.Minute
 
-// recentWarnings returns the warnings logged within warningTTL.
+// recentWarnings returns the warnings logged within warningTTL. It leaves the limit Players to Budgets.Warning.
 func (r *refusalLog) recentWarnings() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	warnings := []string{}
 	for _, limit := range slices.Sorted(maps.Keys(r.loggedAt)) {
-		if time.Since(r.loggedAt[limit]) < warningTTL {
+		if limit != Players && time.Since(r.loggedAt[limit]) < warningTTL {
 			warnings = append(warnings, limitAdvice[limit])
 		}
 	}

@@ -125,7 +125,7 @@ func (api *API) failCode(w http.ResponseWriter, code board.Code, waitMs int64) {
 	wait := time.Duration(waitMs) * time.Millisecond
 	refusal := code.Refusal()
 	switch code {
-	case board.CodeCooldown:
+	case board.CodeCooldown, board.CodeAddress: // bots of 2017 know only the cooldown
 		api.fail(w, refusal.Label, http.StatusTooManyRequests, wait, "")
 	case board.CodeBusy, board.CodeRate, board.CodeSuperseded, board.CodeTurn:
 		// The user has another placement in flight, or the node is overloaded. Either way, the client should wait.

@@ -40,7 +40,17 @@ func (r *Router) Answer(to user.SessionRef, outcome board.PlaceOutcome) {
 	if to.Session&banBit == 0 {
 		r.node.Metrics.CountAnswer(&outcome)
 	}
+	if to.Node == r.node.Self.Address {
+		r.reserved.answer(to.Session, outcome)
+	}
 	r.toSession(to, feed.Answered{Session: to.Session, Outcome: outcome})
+}
+
+// RefuseUnsent refuses a request of a local session that never went through Place. So it settles no reservation.
+func (r *Router) RefuseUnsent(to user.SessionRef, request board.PlaceRequest, code board.Code) {
+	refusal := Refusal(request, code, 0)
+	r.node.Metrics.CountAnswer(&refusal)
+	r.toSession(to, feed.Answered{Session: to.Session, Outcome: refusal})
 }
 
 // Status delivers a user's status to a session or waiter on any node.
@@ -122,6 +132,7 @@ func (r *Router) finishWaiter(to user.SessionRef, answer func(waiter)) {
 // ForgetSession drops what the router knows of a session that has ended.
 func (r *Router) ForgetSession(id wire.SessionID) {
 	r.remote.forget(id)
+	r.reserved.forget(id)
 	r.node.Answers.Forget(r.node.MonoMs(), id)
 }
 

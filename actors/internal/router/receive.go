@@ -48,8 +48,12 @@ func (r *Router) Receive(message any) {
 	case envelope.JobsReply:
 		r.finishWaiter(m.To, func(w waiter) { w.jobs(m) })
 	case envelope.TurnBegun:
+		r.reserved.begin(m.To, m.Turn, m.Nonce)
 		r.remote.turnBegun(m)
 	case envelope.ToSession:
+		if answered, ok := m.Message.(feed.Answered); ok {
+			r.reserved.answer(m.To, answered.Outcome)
+		}
 		r.toLocalSession(m.To, m.Message)
 	}
 }

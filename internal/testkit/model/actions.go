@@ -38,6 +38,7 @@ var actions = []action{
 	{"let newcomers wait", 1, changing(otherWait)},
 	{"turn the wait off and on", 1, (*game).turnWaitOffAndOn},
 	{"limit sign-ins", 1, changing(otherLimit)},
+	{"limit players per address", 1, changing(otherPlayers)},
 	{"switch the projector", 1, changing(otherProjector)},
 	{"plan", 4, (*game).planAhead},
 	{"plan an open area", 1, (*game).planOpenArea},

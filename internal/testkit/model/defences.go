@@ -16,6 +16,7 @@ type defences struct {
 
 	waitMs    int64 // of newcomers
 	signIns   int   // the limit per hour, or 0 for the node's flag
+	players   int   // per address, or 0 for the default
 	protected tileSet
 	wordsID   string // of the blocked words
 
@@ -25,7 +26,7 @@ type defences struct {
 func defencesOf(s *board.Settings) defences {
 	return defences{
 		s.Private, s.Captcha, s.Paused, s.InvitesOnly,
-		s.NewcomerWaitMs, s.SignInsPerHour, tilesIn(s.Protected...), s.BlockedWordsID,
+		s.NewcomerWaitMs, s.SignInsPerHour, s.PlayersPerAddress, tilesIn(s.Protected...), s.BlockedWordsID,
 		s.Curtain, s.ProjectorNamesOff,
 	}
 }
@@ -70,6 +71,9 @@ func otherWait(g *game) patch { return patch{NewcomerWaitMs: new((g.current().wa
 
 // otherLimit chooses a limit that is below the default of the node's flag.
 func otherLimit(g *game) patch { return patch{SignInsPerHour: new((g.current().signIns + 50) % 150)} }
+
+// otherPlayers chooses how many players an address counts as. The game's own address is unlimited.
+func otherPlayers(g *game) patch { return patch{PlayersPerAddress: new((g.current().players + 1) % 3)} }
 
 // admitNewcomers ends the need for an invite, as an action of its own.
 func (g *game) admitNewcomers() {

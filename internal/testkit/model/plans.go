@@ -108,7 +108,7 @@ func (s settings) plansForNextEvent() (kept []plan) {
 
 // plannable are the settings that plans change. Scenes choose the last one.
 var plannable = []chooser{
-	otherLimit, otherWait, otherProtectedArea, pausedOrOpen, closedOrOpen,
+	otherLimit, otherPlayers, otherWait, otherProtectedArea, pausedOrOpen, closedOrOpen,
 	otherSize, someOpenArea, captchaOnOrOff, privateOrPublic,
 }
 

@@ -48,6 +48,10 @@ var topics = [...]topic{
 		func(to *settings, from settings) { to.signIns = from.signIns },
 	},
 	{
+		func(p patch) bool { return p.PlayersPerAddress != nil },
+		func(to *settings, from settings) { to.players = from.players },
+	},
+	{
 		func(p patch) bool { return p.BlockedWordsID != nil },
 		func(to *settings, from settings) { to.wordsID = from.wordsID },
 	},

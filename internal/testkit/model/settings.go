@@ -64,6 +64,8 @@ func (s settings) with(patches ...patch) settings {
 			s.waitMs = *p.NewcomerWaitMs
 		case p.SignInsPerHour != nil:
 			s.signIns = *p.SignInsPerHour
+		case p.PlayersPerAddress != nil:
+			s.players = *p.PlayersPerAddress
 		}
 	}
 	return s

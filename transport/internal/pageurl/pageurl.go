@@ -120,7 +120,7 @@ func (b *Builder) Secure(r *http.Request) bool {
 	if r.TLS != nil || client.HTTPS {
 		return true
 	}
-	fromThisMachine := !client.Proxied() && client.Addr.IsLoopback()
+	fromThisMachine := !client.Proxied() && client.Peer().IsLoopback()
 	return fromThisMachine && strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https")
 }
 

@@ -30,6 +30,8 @@ const CATCH_UP_MS_MAX = 2000;
 const CATCH_UP_POLL_MS = 200;
 /** The pause between two tiles of the queue, to stay within the node's rate limit. */
 const QUEUE_PAUSE_MS = 150;
+/** A tile that waits for its address is sent up to this much later, so that the same neighbour is not always first. */
+export const ADDRESS_JITTER_MS = 1000;
 /** A held tile waits this long for the page to release it. Then it is sent anyway. */
 export const HELD_MS_MAX = 1000;
 
@@ -74,6 +76,7 @@ export class Placements {
   #turn: number | null = null; // the number of the user's next placement; null until the node has sent it
   #queue: { readonly tile: ColouredTile; readonly undoUntilMs: number }[] = [];
   #queuePausesUntilMs = 0;
+  #waitsForAddress = false; // `cooldown` counts down to the address's next tile; the player's own cooldown is over
 
   constructor(deps: SessionDeps, events: SessionEvents, timers: Timers, session: SessionView) {
     this.#deps = deps;
@@ -87,6 +90,7 @@ export class Placements {
   /** Resets all state when the user changes or signs out. */
   reset(): void {
     this.#turn = null;
+    this.#waitsForAddress = false;
     this.cooldown.reset();
     this.drop();
   }
@@ -109,6 +113,7 @@ export class Placements {
   /** Updates the user's turn and cooldown, and reschedules the armed tiles. */
   setTurn(turn: number, waitMs: number): void {
     this.#turn = turn;
+    this.#waitsForAddress = false;
     this.cooldown.set(waitMs);
     this.turnCounter.update(turn, waitMs);
     this.#events.me();
@@ -147,14 +152,24 @@ export class Placements {
 
   /**
    * Drops the armed tiles that new settings forbid, and reports the first refusal. The player can then choose again.
+   * A tile that waits for its address is tried again, because the host may have allowed more players.
    */
   recheck(settings: Settings): void {
+    if (this.#waitsForAddress) this.#waitForAddress(0);
     const code = this.queue.map((tile) => refusalCode(settings, tile)).find((c) => c !== Code.ok);
     if (code === undefined) return;
     this.#queue = this.#queue.filter(({ tile }) => refusalCode(settings, tile) === Code.ok);
     this.#scheduleArmed();
     this.#events.pending();
     this.#events.refused(code);
+  }
+
+  /** Shows the wait for the address's next tile as a cooldown, which also holds the queue back. */
+  #waitForAddress(waitMs: number): void {
+    this.#waitsForAddress = true;
+    this.cooldown.set(waitMs + ADDRESS_JITTER_MS * this.#deps.random());
+    this.#scheduleArmed();
+    this.#events.me();
   }
 
   /** How long the first armed tile still has to wait. */
@@ -295,6 +310,7 @@ export class Placements {
     if (m.nextTurn > 0) this.#turn = m.nextTurn; // 0 means that the answer names no turn
     const recorded = m.verdict === "accepted" || m.verdict === "charged";
     if (recorded || (m.verdict === "refused" && m.code === Code.cooldown)) {
+      this.#waitsForAddress = false;
       this.cooldown.set(m.waitMs);
       this.turnCounter.update(this.#turn!, m.waitMs);
     }
@@ -352,6 +368,12 @@ export class Placements {
       return;
     }
     this.pending.remove(placement);
+    if (m.code === Code.address) {
+      const { x, y, colour } = placement;
+      const isReplaced = this.queue.some((tile) => tile.x === x && tile.y === y);
+      if (!isReplaced) this.#queue.unshift({ tile: { x, y, colour }, undoUntilMs: 0 });
+      this.#waitForAddress(m.waitMs);
+    }
     if (m.code === Code.banned || m.code === Code.signIn) this.#queue = []; // the armed tiles would be refused too
     this.#events.refused(m.code);
   }

@@ -2,7 +2,7 @@
 
 export const Code = {
   ok: 0, cooldown: 1, bounds: 2, colour: 3, frozen: 4, protected: 5, banned: 6, superseded: 7, turn: 8, busy: 9, store: 10,
-  signIn: 11, rate: 12, badMessage: 13, loading: 14, draining: 15, clock: 16,
+  signIn: 11, rate: 12, badMessage: 13, loading: 14, draining: 15, clock: 16, address: 17,
 } as const;
 
 /**

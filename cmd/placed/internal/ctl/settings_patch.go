@@ -58,7 +58,8 @@ type patchFlags struct {
 
 	ConnectionsPerAddress *int `env:"-" setting:"connections_per_address" help:"Maximum connections per address (IPv6: per /64); 0 uses each node's flag."`
 	RequestsPerSecond     *int `env:"-" setting:"requests_per_second" help:"Maximum HTTP request rate per address; 0 uses each node's flag."`
-	SignInsPerHour        *int `env:"-" setting:"sign_ins_per_hour" help:"Maximum new players an hour per network (IPv4 /24 or IPv6 /48); 0 uses each node's flag."`
+	SignInsPerHour        *int `env:"-" setting:"sign_ins_per_hour" help:"Maximum new players an hour per address, and twice as many per network; 0 uses each node's flag."`
+	PlayersPerAddress     *int `env:"-" setting:"players_per_address" help:"How many players' tiles one address may place; 0 means 10, or 50 with a room code, or 4 at a party."`
 }
 
 // errNothingToChange says that no setting was named.

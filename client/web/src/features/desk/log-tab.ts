@@ -16,6 +16,7 @@ import { plannedText } from "./timetable.ts";
 import { confirmUndoModerator, reversedText } from "./undo-moderator.ts";
 import { curtainText, projectorNamesText } from "./projector.ts";
 import { rankingsText } from "./rankings.ts";
+import { playersText } from "./shared-address.ts";
 import { byText, duration, item, keyed, nameList, names, openAreaText, quoted, savedTurnsText, stack, timeText, type Child, type Part } from "./widgets.ts";
 
 /** A page of this length may be followed by an older one. */
@@ -142,6 +143,8 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       return labelled(t("desk.savedTurns"), savedTurnsText(s[key]));
     case "newcomer_wait_ms":
       return labelled(t("desk.newcomers"), duration(s[key] ?? 0));
+    case "players_per_address":
+      return labelled(t("desk.address.players"), playersText(s[key]));
     case "captcha":
       return labelled(t("desk.captcha"), s[key] ? t("desk.captchaOn") : t("desk.captchaOff"));
     case "invites_only":

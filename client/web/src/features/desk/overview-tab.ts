@@ -6,6 +6,7 @@ import { accessSentence } from "./access.ts";
 import { afterClosing } from "./after-closing.ts";
 import type { Desk } from "./desk.ts";
 import { messageOf } from "./server.ts";
+import { tilesWaitNotice } from "./shared-address.ts";
 import { hostButtons } from "./strip.ts";
 import { hint, keyed, stack, warning, type Child, type Part } from "./widgets.ts";
 
@@ -25,6 +26,7 @@ export function overviewTab(desk: Desk, showReports: () => void): Part {
         ...figure(numberText(summary().open_reports), t("desk.openReports"))),
     ]),
     keyed(stack(), () => problems(desk), () => problems(desk).map((text) => warning(text))),
+    tilesWaitNotice(desk),
     ...(desk.isHost ? [hostButtons(desk), afterClosing(desk)] : []),
     keyed(stack(), () => summary().access, () => [accessSentence(summary().access!)]),
     keyed(stack(), () => [activity?.tiles_per_minute, failure], () => [failure ? hint(failure) : graph(activity)]),

@@ -65,7 +65,9 @@ export class Sender {
   /** Removes the messages which say that a tile is queued. Call this when the queue is empty. */
   dismissWaitingMessages(): void {
     // UI.dismiss removes a text both from the toasts and from what screen readers can read.
-    for (const text of [t("place.armed"), t("place.keepOpen"), escapeCancelsText()]) this.#ui.dismiss(text);
+    for (const text of [t("place.armed"), t("place.keepOpen"), t("refusal.address"), escapeCancelsText()]) {
+      this.#ui.dismiss(text);
+    }
   }
 
   /** Whether a tile of the player's last action still waits in the queue. */
