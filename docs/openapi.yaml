@@ -624,7 +624,7 @@ paths:
       summary: The caller's personal link
       responses:
         "200":
-          description: The link is a password. It is empty if the caller owns no name.
+          description: The link is a password. It is empty if the caller owns no name, or has signed in by their address.
           content:
             application/json:
               schema:
@@ -642,7 +642,7 @@ paths:
       tags: [people]
       operationId: postReplaceLink
       summary: Replace the caller's personal link
-      description: The old link, its tokens and its password end. The caller keeps name, role and tiles. Counts as a sign-in.
+      description: The old link, its tokens and its password end. The caller keeps name, role and tiles. Counts as a sign-in. A sign-in by address gets 403 forbidden.
       security: [{cookie: []}, {token: []}]
       responses:
         "200":
@@ -655,7 +655,7 @@ paths:
       tags: [people]
       operationId: postErase
       summary: Erase the caller
-      description: This cannot be undone (privacy.md). The only host gets 409 refused, and a name without an owner 403 forbidden.
+      description: This cannot be undone (privacy.md). The only host gets 409 refused, and a name without an owner or a sign-in by address 403 forbidden.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true

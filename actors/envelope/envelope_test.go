@@ -38,6 +38,9 @@ func envelopeCases() map[string]any {
 	}
 	return map[string]any{
 		"place": user.Addressed{User: "ann", Message: user.PlaceTile{Request: board.PlaceRequest{User: "ann", Turn: 3, Nonce: 42, At: tile, Colour: 7}, ReplyTo: ref}},
+		"place over budget": user.Addressed{User: "ann", Message: user.PlaceTile{
+			Request: board.PlaceRequest{User: "ann", Turn: 2, Nonce: 3}, Facts: player.Facts{AddressWaitMs: 30_000},
+		}},
 		"place with facts": user.Addressed{User: "ann", Message: user.PlaceTile{
 			Request: board.PlaceRequest{User: "ann", Turn: 1, Nonce: 42, At: tile, Colour: 7}, ReplyTo: ref,
 			Facts: player.Facts{Role: board.RoleModerator, ArrivedMs: 1_700_000_000_000, WaitMs: 60_000, IDIsName: true},

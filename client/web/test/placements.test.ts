@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ADDRESS_JITTER_MS } from "../src/engine/placements.ts";
 import type { PlaceResult } from "../src/engine/session-deps.ts";
 import { chunkOf, tileIndex } from "../src/protocol/grid.ts";
 import { wordText } from "../src/protocol/hash.ts";
@@ -363,4 +364,28 @@ test("a notice with a retry delay repeats the subscription or placement", async 
   f.receive({ type: "notice", code: Code.badMessage, retryMs: 0, detail: "" });
   f.clock.advance(1000);
   assert.equal(f.count("place"), 2);
+});
+
+test("a tile that waits for its address is placed when the wait ends, or when the settings change", async () => {
+  const f = await liveFixture();
+  const refuse = () => f.answer(f.last("place"), { verdict: "refused", code: Code.address, waitMs: 60_000, nextTurn: 1 });
+  f.placements.place(60, 60, 4);
+  refuse();
+  assert.deepEqual(f.placements.queue, [{ x: 60, y: 60, colour: 4 }]);
+  assert.deepEqual(f.refused, [Code.address]);
+  assert.ok(f.placements.cooldown.leftMs() >= 60_000);
+  f.placements.recheck(SETTINGS);
+  f.clock.advance(ADDRESS_JITTER_MS);
+  assert.equal(f.count("place"), 2);
+
+  f.answer(f.last("place"), { verdict: "refused", code: Code.address, waitMs: 3000, nextTurn: 1 });
+  f.clock.advance(2999);
+  assert.equal(f.count("place"), 2);
+  f.clock.advance(1 + ADDRESS_JITTER_MS);
+  assert.equal(f.count("place"), 3);
+  assert.equal(f.last("place").turn, 1);
+
+  f.answer(f.last("place"), { verdict: "accepted", waitMs: 60_000, nextTurn: 2 });
+  f.placements.recheck(SETTINGS);
+  assert.equal(f.placements.cooldown.leftMs(), 60_000, "new settings do not end the player's own cooldown");
 });

@@ -173,6 +173,7 @@ export type SettingsRecord = {
     readonly connections_per_address?: AddressLimit;
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
+    readonly players_per_address?: SettingPlayersPerAddress;
     /** @description Only people who are signed in see the board. */
     readonly private?: boolean;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
@@ -213,6 +214,7 @@ export type SettingsPatch = {
     readonly connections_per_address?: AddressLimit;
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
+    readonly players_per_address?: SettingPlayersPerAddress;
     /** @description Only people who are signed in see the board. */
     readonly private?: boolean;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
@@ -223,6 +225,7 @@ export type SettingsPatch = {
     readonly invites_only?: SettingInvitesOnly;
     readonly blocked_words_id?: SettingBlockedWordsID;
 };
+export type SettingPlayersPerAddress = number;
 export type AddressLimit = number;
 export type PlannedChange = {
     readonly id: string;
@@ -1119,6 +1122,10 @@ export type DeskOverview = {
         readonly adapter: string;
     }[];
     readonly people: number;
+    /** @description The setting, or else the default that applies. */
+    readonly players_per_address?: number;
+    /** @description Players have recently had to wait for the tiles of their address. */
+    readonly tiles_wait?: boolean;
     readonly open_reports: number;
     readonly jobs_running: number;
     readonly settings: SettingsRecord;
@@ -1410,4 +1417,4 @@ export type Problem = {
     /** @description One message for each invalid setting. */
     readonly faults?: readonly string[];
 };
-export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "browser_banned" | "busy" | "captcha" | "captcha_unavailable" | "card_code" | "card_staff" | "clock" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_blocked" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
+export type ProblemCode = "admin_token" | "auth" | "bad_message" | "bad_request" | "banned" | "board_large" | "bounds" | "browser_banned" | "busy" | "captcha" | "captcha_unavailable" | "card_code" | "card_staff" | "clock" | "address" | "colour" | "conflict" | "connections" | "cooldown" | "draining" | "edit_conflict" | "event_id" | "forbidden" | "private" | "frozen" | "groups_off" | "idempotency_key" | "internal" | "invite" | "invite_name" | "loading" | "media_type" | "method" | "name_blocked" | "name_taken" | "network" | "not_found" | "origin" | "other_board" | "outcome_unknown" | "page" | "protected" | "proxy" | "rate" | "rankings" | "refused" | "role" | "room" | "running" | "settings" | "sign_in" | "sign_ins" | "store" | "streams" | "subprotocol" | "superseded" | "template" | "token" | "too_large" | "turn" | "unknown" | "upgrade" | "user_name" | "user_reserved";
