@@ -26,9 +26,6 @@ type NameEntry struct {
 
 	User        UserID `json:"-"`                      // the ID of the person; empty as long as Name is
 	DisplayName Name   `json:"display_name,omitempty"` // the whole name, if Name is only its beginning
-
-	// ByAddress is set only in the answer to a Claim, if nothing but Claim.Address has proven who owns the entry.
-	ByAddress bool `json:"-"`
 }
 
 // FullName returns the person's whole name.

@@ -58,3 +58,12 @@ func TestKubernetesPods(t *testing.T) {
 		}
 	}
 }
+
+// TestKubernetesRequiresTheProxy: with an empty range, the pods would start, and no player would have a budget.
+// A node refuses to start with a value that is no address.
+func TestKubernetesRequiresTheProxy(t *testing.T) {
+	placeholder := regexp.MustCompile(`(?m)^PLACED_TRUSTED_PROXIES=enter-[a-z-]+$`)
+	if !placeholder.MatchString(readFile(t, "kubernetes/settings.env")) {
+		t.Error("settings.env must ship PLACED_TRUSTED_PROXIES with a placeholder")
+	}
+}

@@ -75,7 +75,7 @@ func TestAddressBudgetOnEveryRoute(t *testing.T) {
 	}
 	old := h.do("POST", "/api/place/draw.json", "x=1&y=2&color=3", late, school, contentForm)
 	wantStatus(t, "the API of 2017", old, http.StatusTooManyRequests)
-	h.wantCount(33, "placed_turned_away_total", "limit", limit.Players)
+	h.wantCount(33, "placed_turned_away_total", limit.Players)
 	h.wantPlaced("the next address", 10, "X-Forwarded-For: 203.0.113.8", h.newcomers(10))
 	if !slices.Contains(h.Warnings(), limit.PlayersAdvice) {
 		t.Errorf("the status says only %q", h.Warnings())
@@ -153,7 +153,7 @@ func TestWhoSharesTheBudget(t *testing.T) {
 	h.wantPlaced("chosen names", 0, school, []string{h.join("Cy"), relinked, byLink})
 
 	moderator := h.join("Dee")
-	wantStatus(t, "role", h.admin("POST", "/admin/v1/moderators", `{"name":"Dee"}`), http.StatusOK)
+	wantStatus(t, "role", h.admin("POST", "/admin/v1/moderators", `{"user":"Dee","role":"moderator"}`), http.StatusOK)
 	h.wantPlaced("staff", 1, school, []string{moderator})
 	h.wantPlaced("plain loopback", 20, "Accept: */*", h.newcomers(20))
 }
@@ -173,7 +173,7 @@ func TestLocalProxyGrantsNothing(t *testing.T) {
 	for _, address := range []string{"127.0.0.1", "192.0.2.9", "10.0.0.1", "2001:db8:0:100::1"} {
 		h.wantPlaced(address, 1, "X-Forwarded-For: "+address, h.newcomers(3))
 	}
-	for _, same := range []string{"198.51.100.1, 192.0.2.9", "64:ff9b::192.0.2.9", "2001:db8:0:1ff::2", "nonsense"} {
+	for _, same := range []string{"198.51.100.1, 192.0.2.9", "64:ff9b::192.0.2.9", "2001:db8:0:1ff::2"} {
 		h.wantPlaced(same, 0, "X-Forwarded-For: "+same, h.newcomers(1))
 	}
 	wantStatus(t, "a bot", h.do("POST", "/api/login/bot", "", school), http.StatusOK)

@@ -66,6 +66,7 @@ func TestUntrustedForwardedHeader(t *testing.T) {
 		cfg.Unlimited, cfg.RequestsPerSecond = nil, 3
 		cfg.TrustedProxies = prefixes("10.0.0.0/8")
 	}, func(t *testing.T, h *harness) {
+		h.peer = "198.51.100.7"
 		refused := 0
 		for i := range 6 {
 			if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 192.0.2.%d", i), "X-Forwarded-Proto: https").StatusCode == 429 {
@@ -136,9 +137,9 @@ func TestLocalProxyWarning(t *testing.T) {
 		"a proxy that only passes bytes on":  {nil, func(h *harness) { h.do("GET", "http://"+testproxy.New(h.t, h.Addr().String()).Addr()+"/", "") }, true},
 		"the same, for a host with a name":   {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
 		"a proxy that only sends the scheme": {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
-		"an untrusted proxy, beside a trusted one": {
+		"a local proxy that names its client, beside a trusted one": {
 			func(cfg *Config) { cfg.TrustedProxies = prefixes("10.0.0.1/32") },
-			func(h *harness) { h.do("GET", "/", "", "X-Forwarded-For: 192.0.2.1") }, true,
+			func(h *harness) { h.do("GET", "/", "", "X-Forwarded-For: 192.0.2.1") }, false,
 		},
 		"a trusted proxy behind such a one":     {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
 		"a trusted proxy that sends no headers": {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
@@ -228,6 +229,7 @@ func TestCDNWarning(t *testing.T) {
 // TestForwardedWarning checks that an untrusted proxy causes one warning, and that its header is ignored.
 func TestForwardedWarning(t *testing.T) {
 	bubbleHTTP(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.RequestsPerSecond = 3 }, func(t *testing.T, h *harness) {
+		h.peer = "198.51.100.7"
 		refused := 0
 		for i := range 6 {
 			if h.do("GET", "/api/v1/config", "", fmt.Sprintf("X-Forwarded-For: 10.0.0.%d", i)).StatusCode == 429 {
@@ -248,12 +250,12 @@ func TestForwardedWarning(t *testing.T) {
 			t.Error("the status warns of a proxy, although a visitor has come directly")
 		}
 	})
-	// A proxy on the same machine, as most are: nobody who comes through it has limits.
-	exempt := start(t, nil)
+	// A proxy on the same machine, as most are, needs no flag for the limits.
+	local := start(t, nil)
 	for range 3 {
-		exempt.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
+		local.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
 	}
-	if n := strings.Count(exempt.logs.String(), "no limits apply"); n != 1 {
-		t.Errorf("%d warnings of an exempt address, want 1", n)
+	if warnings := local.clients.Warnings(); len(warnings) > 0 {
+		t.Errorf("a local proxy causes the warnings %q", warnings)
 	}
 }

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"io"
 	"net"
@@ -60,7 +61,7 @@ func bubbleHTTPWith(t *testing.T, change func(*Config), with func(*Deps), run fu
 			if addr == adminAddr {
 				return operators.connect(t, "127.0.0.1"), nil
 			}
-			return b.connect(t, "127.0.0.1"), nil
+			return b.connect(t, cmp.Or(b.peer, "127.0.0.1")), nil
 		}
 		b.url, b.adminURL = "http://"+publicAddr, "http://"+adminAddr
 		b.netDial = dial

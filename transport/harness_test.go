@@ -52,6 +52,7 @@ var testKey = []byte("a-session-key-for-tests-of-32-by")
 // harness is a server over real sockets with the fake or real actors behind it.
 type harness struct {
 	*Server
+	peer     string // where the requests of bubbleHTTP come from, if not from 127.0.0.1
 	t        testing.TB
 	fake     *fakeSystem
 	system   *actors.System // set instead of fake by startReal

@@ -176,7 +176,7 @@ func looseLastBit(t *testing.T, token string) string {
 	return token[:len(token)-1] + string(alphabet[i|1])
 }
 
-// TestSignInQuota exceeds a network's quota through each way of getting an identity.
+// TestSignInQuota exceeds an address's quota through each way of getting an identity.
 func TestSignInQuota(t *testing.T) {
 	h := start(t, func(cfg *Config) { cfg.Unlimited = nil; cfg.SignInsPerHour = 3; cfg.RequestsPerSecond = 10_000 })
 	wantSignIn(t, h.do("POST", "/api/v1/anonymous", ""))
@@ -195,8 +195,13 @@ func TestSignInQuota(t *testing.T) {
 	if _, cookie := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", h.bearer("ann"))); cookie.Value == "" {
 		t.Error("a signed-in user got no cookie")
 	}
+	for range 3 {
+		if h.clients.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.100:1"}) != nil {
+			t.Error("one address has used up its neighbour's sign-ins")
+		}
+	}
 	if h.clients.TakeSignIn(&http.Request{RemoteAddr: "127.0.0.200:1"}) == nil {
-		t.Error("another address of the range is not limited")
+		t.Error("a third address of the range is not limited")
 	}
 	if h.clients.TakeSignIn(&http.Request{RemoteAddr: "127.0.1.1:1"}) != nil {
 		t.Error("another range is limited")

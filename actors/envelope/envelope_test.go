@@ -139,8 +139,8 @@ func TestEnvelopes(t *testing.T) {
 			}
 		}
 	}
-	if len(cases) > 0 || len(kinds) != int(kindTurnBegun) {
-		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindTurnBegun)
+	if len(cases) > 0 || len(kinds) != int(kindPlaceTileOverBudget) {
+		t.Errorf("the golden file lacks %d cases, and covers %d of %d kinds", len(cases), len(kinds), kindPlaceTileOverBudget)
 	}
 }
 

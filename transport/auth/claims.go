@@ -52,11 +52,13 @@ func (c *claims) submit(ctx context.Context, who Identity, claim board.Claim) (I
 	claim.Name = board.UserID(who.Name)
 	claim.SinceMs = who.sinceMs
 	claim.WaitMs = who.waitMs
-	entry, err := c.registry.Names.Claim(ctx, claim)
+	entry, byAddress, err := c.registry.Names.ClaimWithProof(ctx, claim)
 	if err != nil {
 		return Identity{}, c.registryErrors.forSignIn(err)
 	}
-	return identityOfOwner(entry), nil
+	owner := identityOfOwner(entry)
+	owner.byAddress = byAddress
+	return owner, nil
 }
 
 // proofs returns a claim with the proofs that a request has for a user. current is who the request comes from.

@@ -61,8 +61,6 @@ func identityOfOwner(entry board.NameEntry) Identity {
 		entryID: entry.ID,
 		sinceMs: entry.AtMs,
 		waitMs:  entry.WaitMs,
-
-		byAddress: entry.ByAddress,
 	}
 	if entry.ExpiresMs != 0 {
 		who.Expires = time.UnixMilli(entry.ExpiresMs)

@@ -103,7 +103,7 @@ func (n *Newcomers) checkListAndBans(r *http.Request) error {
 }
 
 func (n *Newcomers) checkNetwork(r *http.Request) error {
-	untilMs := n.networks.RefusedUntil(n.clients.Of(r).Network())
+	untilMs := n.networks.RefusedUntil(n.clients.Of(r).TrustedNetwork())
 	if untilMs == 0 {
 		return nil
 	}

@@ -16,7 +16,7 @@ type Origins struct {
 
 // Of returns where a request comes from.
 func (o *Origins) Of(r *http.Request) networks.Origin {
-	return networks.Origin{Network: o.clients.Of(r).Network(), Proxy: o.clients.HidingProxy(r)}
+	return networks.Origin{Network: o.clients.Of(r).TrustedNetwork(), Proxy: o.clients.HidingProxy(r)}
 }
 
 func (o *Origins) recordSignIn(r *http.Request, who Identity) {

@@ -59,3 +59,12 @@ func (c *Conn) Prefix() netip.Prefix { return prefixOf(c.Addr, addressBits4, add
 
 // Network returns the client's network: a /24 for IPv4, and a /48 for IPv6.
 func (c *Conn) Network() netip.Prefix { return prefixOf(c.Addr, networkBits4, networkBits6) }
+
+// TrustedNetwork is Network for moderation. Behind a local proxy that is not trusted, it returns the proxy's network.
+// Otherwise a troll might leave a closed network with a forged header.
+func (c *Conn) TrustedNetwork() netip.Prefix {
+	if !c.trusted {
+		return prefixOf(c.Peer(), networkBits4, networkBits6)
+	}
+	return c.Network()
+}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"pgregory.net/rapid"
 
 	"github.com/placed-board/placed/board"
@@ -14,7 +15,8 @@ import (
 
 func clientsOf(cfg Config) *Clients {
 	settings := func() board.SettingsRecord { return board.SettingsRecord{Settings: board.DefaultSettings()} }
-	return NewClients(cfg, settings, nil, slog.New(slog.DiscardHandler), &counters.Set{})
+	metrics := &counters.Set{Registry: prometheus.NewRegistry()}
+	return NewClients(cfg, settings, nil, slog.New(slog.DiscardHandler), metrics)
 }
 
 func budgetsOf(cfg Config) *Budgets {

@@ -68,6 +68,9 @@ func (l *Clients) Resolve(r *http.Request) *http.Request {
 // It returns the name of a well-known CDN, board.UnknownProxy, or "" for none.
 func (l *Clients) HidingProxy(r *http.Request) string {
 	client := l.Of(r)
+	if client.proxy != nil && !client.trusted { // see Conn.TrustedNetwork
+		return board.UnknownProxy
+	}
 	if cdn := cdnOf(client.Addr); cdn != "" {
 		return cdn
 	}

@@ -58,6 +58,7 @@ func startNode(t *testing.T, change func(*board.Settings)) *node {
 		Admin: system.Operator, ClusterInfo: system.Operator, Maintenance: struct{ operate.Maintenance }{},
 		Names: inner.People, Networks: inner.Networks, Groups: inner.Groups, Moderation: inner.Moderation,
 		Captchas: inner.Captchas,
+		Upgrade:  func() board.UpgradeReport { return board.UpgradeReport{} },
 		Past:     inner.Past, Archive: inner.Archive, Workers: inner.Workers, Log: inner.Config.Log, Metrics: reg,
 		API2017: func(host *transport.Host2017) (transport.API2017, error) {
 			cfg2017 := place2017.DefaultConfig()
