@@ -153,7 +153,7 @@ func TestWhoSharesTheBudget(t *testing.T) {
 	h.wantPlaced("chosen names", 0, school, []string{h.join("Cy"), relinked, byLink})
 
 	moderator := h.join("Dee")
-	wantStatus(t, "role", h.admin("POST", "/admin/v1/moderators", `{"user":"Dee","role":"moderator"}`), http.StatusOK)
+	wantStatus(t, "role", h.admin("POST", "/admin/v1/moderators", `{"name":"Dee","role":"moderator","existing":true}`), http.StatusOK)
 	h.wantPlaced("staff", 1, school, []string{moderator})
 	h.wantPlaced("plain loopback", 20, "Accept: */*", h.newcomers(20))
 }

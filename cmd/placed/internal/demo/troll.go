@@ -15,11 +15,13 @@ import (
 const (
 	// TrollNames is how many names the troll uses.
 	TrollNames = 16
-	// trollAddress is where all of them come from. It is in a range for documentation.
-	trollAddress = "203.0.113.66"
 	// trollRestMax bounds the random rest before each tile of one name.
 	trollRestMax = time.Second
 )
+
+// trollAddresses are where the names come from: one network, in a range for documentation.
+// One address would not do, because it counts as only ten players.
+var trollAddresses = []string{"203.0.113.66", "203.0.113.67"}
 
 // removalSteps says how a host removes the troll.
 const removalSteps = "Desk > Reports > Check, then the scribble and \"Also ban\""
@@ -33,7 +35,7 @@ func (s *Simulation) raid(ctx context.Context, tell func(news string)) {
 	defer cancel()
 	var names []*player
 	for i := range TrollNames {
-		p, err := s.join(ctx, fmt.Sprintf("Not A Troll %d", i+1), trollAddress)
+		p, err := s.join(ctx, fmt.Sprintf("Not A Troll %d", i+1), trollAddresses[i%len(trollAddresses)])
 		if err != nil {
 			break // the host may have set a room code
 		}
