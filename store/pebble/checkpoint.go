@@ -47,6 +47,9 @@ func (s *Store) FilesForBackup(ctx context.Context) (files []store.BackupFile, r
 
 // filesFromCheckpoint copies the store into the sibling directory with this suffix. It calls prepare just before it copies.
 func (s *Store) filesFromCheckpoint(ctx context.Context, suffix string, prepare func() error) ([]store.BackupFile, func() error, error) {
+	if err := s.Damage(); err != nil {
+		return nil, nil, fmt.Errorf("store/pebble: copy for a backup: %w", err)
+	}
 	f := s.config.FS
 	private, err := s.checkpointDir(suffix).Fresh()
 	if err != nil {

@@ -13,8 +13,9 @@
 //
 // FORMAT holds the format of everything in the directory as JSON: {"format": store.FormatVersion, "pebble": the engine's own format}.
 // A new store first writes FORMAT.first, and renames it to FORMAT after its first successful start. Open checks this file before it opens the engine.
-// Open upgrades an old engine format, after it has written the new one to FORMAT. LOCK is locked by the process that uses the directory. All
-// other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup,
+// Open upgrades an old engine format, after it has written the new one to FORMAT.
+// LOCK is locked by the process that uses the directory. SYNCED lets Open notice lost writes; see witness.go.
+// All other files are the engine's. The sibling directory DIR.checkpoint holds the temporary copy for a backup,
 // and DIR.checkpoint-feed that for the continuous backup.
 //
 // # Keys

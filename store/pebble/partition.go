@@ -156,6 +156,9 @@ func (s *Store) applyAt(b *engine.Batch, options *engine.WriteOptions) (position
 		return 0, fmt.Errorf("%w: %w", err, store.ErrUnknown)
 	}
 	position = uint64(batchrepr.ReadSeqNum(data))
+	if options.GetSync() && !s.hasFailed() {
+		s.witness.record(position + keys)
+	}
 	if feed := s.feed.Load(); feed != nil && !s.hasFailed() {
 		feed.add(fedBatch{from: position, to: position + keys, data: data}, options.Sync)
 	}

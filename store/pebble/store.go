@@ -45,6 +45,8 @@ type Store struct {
 	calls       sync.WaitGroup // running calls, and commits that outlive their call
 	writers     writers
 	syncDelay   syncDelay
+	witness     witness
+	damage      atomic.Pointer[error] // the first damaged table that a read has found
 
 	feed      atomic.Pointer[Feed]  // nil without a continuous backup
 	watch     atomic.Pointer[watch] // likewise
@@ -80,7 +82,7 @@ var (
 )
 
 // Open opens the store in c.Dir, or makes a fresh one there. Errors: store.ErrLocked when another process uses it,
-// store.ErrFormat when it has another format, store.ErrCorrupt when it is something else.
+// store.ErrFormat when it has another format, store.ErrCorrupt when a file is damaged or missing.
 func Open(c Config) (*Store, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -112,7 +114,16 @@ func (s *Store) open() (err error) {
 	}
 	// An interrupted backup leaves these behind.
 	s.warnOfLeftovers(errors.Join(s.checkpointDir(checkpointSuffix).Clear(), s.checkpointDir(feedSuffix).Clear()))
-	if s.db, err = openEngine(c.Dir, s.options(version)); err == nil && s.hasFailed() {
+	options := s.options(version)
+	options.ErrorIfNotExists = !fresh // after the loss of its manifest's marker, the engine would start anew
+	var synced uint64
+	if !fresh {
+		synced, err = checkWitness(c.Dir, options)
+	}
+	if err == nil {
+		s.db, err = openEngine(c.Dir, options)
+	}
+	if err == nil && s.hasFailed() {
 		err = errors.New("the engine failed while it opened")
 	}
 	if err != nil {
@@ -122,6 +133,9 @@ func (s *Store) open() (err error) {
 		if err := finishFormat(c.FS, c.Dir); err != nil {
 			return errors.Join(err, s.db.Close(), s.diskMonitor.Close())
 		}
+	}
+	if !c.ReadOnly {
+		s.witness.begin(c.FS, c.Dir, synced)
 	}
 	s.readUnchanged()
 	s.guard.active.Store(true)
@@ -135,7 +149,8 @@ func openEngine(dir string, o *engine.Options) (db *engine.DB, err error) {
 			db, err = nil, fmt.Errorf("engine: %v", r)
 		}
 	}()
-	return engine.Open(dir, o)
+	db, err = engine.Open(dir, o)
+	return db, openError(err)
 }
 
 func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
@@ -149,11 +164,11 @@ func (s *Store) options(version engine.FormatMajorVersion) *engine.Options {
 				s.fail(fmt.Sprintf("flush failed: %v", err))
 				return
 			}
-			c.Logger.Error("store: compaction failed, it will be tried again", "dir", c.Dir, "error", err)
+			if !engine.IsCorruptionError(err) || s.Damage() == nil { // noteDamage has logged the rest
+				c.Logger.Error("store: compaction failed, it will be tried again", "dir", c.Dir, "error", err)
+			}
 		},
-		DataCorruption: func(i engine.DataCorruptionInfo) {
-			c.Logger.Error("store: corrupt table, its reads fail", "dir", c.Dir, "path", i.Path, "error", i.Details)
-		},
+		DataCorruption: s.noteDamage,
 		DiskSlow: func(i engine.DiskSlowInfo) {
 			c.Logger.Warn("store: disk is slow", "dir", c.Dir, "operation", i.String())
 		},
@@ -360,6 +375,7 @@ func (s *Store) Close() error {
 	s.guard.stop()
 	s.calls.Wait()
 	close(s.writers)
+	s.witness.close()
 	var err error
 	if s.hasFailed() {
 		return errors.Join(s.diskMonitor.Close(), s.lock.Close()) // even closing a failed engine is unsafe
