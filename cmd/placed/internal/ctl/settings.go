@@ -134,7 +134,7 @@ type settingsSet struct {
 
 	Base uint64 `env:"-" help:"Fail unless the settings are still at this version (default: change the newest)."`
 	Why  string `env:"-" help:"Note for the settings history."`
-	Yes  bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
+	Yes  bool   `env:"-" help:"Do not ask before the board shrinks to less than half, or tiles change colour."`
 }
 
 // Run changes the settings.
@@ -171,6 +171,9 @@ func (c *settingsSet) Run(ctx context.Context, root *Command, s *terminal.Stream
 	}
 	if !c.Yes {
 		if err := confirmShrink(ctx, root, s, &patch, now.UnixMilli()); err != nil {
+			return err
+		}
+		if err := confirmRepaint(ctx, root, s, patch.Palette, false); err != nil {
 			return err
 		}
 	}

@@ -105,7 +105,7 @@ type planAdd struct {
 	At parse.When `required:"" env:"-" placeholder:"TIME" help:"When: 22:00, '2026-12-24 20:00' or 2h. --announcement-until then counts from there."`
 	patchFlags
 	Why string `env:"-" help:"Note for the plan and the settings history."`
-	Yes bool   `env:"-" help:"Skip the confirmation when the board shrinks to less than half."`
+	Yes bool   `env:"-" help:"Do not ask before the board shrinks to less than half, or tiles change colour."`
 }
 
 // Run plans a change.
@@ -123,6 +123,9 @@ func (c *planAdd) Run(ctx context.Context, root *Command, s *terminal.Streams) e
 	}
 	if !c.Yes {
 		if err := confirmShrink(ctx, root, s, &patch, atMs); err != nil {
+			return err
+		}
+		if err := confirmRepaint(ctx, root, s, patch.Palette, true); err != nil {
 			return err
 		}
 	}
