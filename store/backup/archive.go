@@ -1,8 +1,8 @@
 // Package backup writes a board into one archive, and restores it. An archive opens on either store.
 //
 // An archive is a tar file. It starts with manifest.json (see Manifest), followed by the files of an embedded store. It ends with
-// SHA256SUMS, in the format that sha256sum -c reads; without that file it is truncated. It contains neither the admin
-// token nor the session key.
+// SHA256SUMS, in the format that sha256sum -c reads; without that file it is truncated.
+// The manifest may have the session key, so an archive is secret. It never has the admin token.
 //
 // A board in another store passes through a temporary embedded store, in both directions (copyBoard).
 //
@@ -15,6 +15,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,6 +51,9 @@ type Manifest struct {
 	Epoch       string `json:"epoch"` // hexadecimal
 	AtMs        int64  `json:"at_ms"` // Unix milliseconds
 	Files       []File `json:"files"` // in their order in the archive
+
+	// SessionKey is hexadecimal, or empty. It is not among the files, so that releases that do not know it ignore it.
+	SessionKey string `json:"session_key,omitempty"`
 }
 
 // File is one file of the store.
@@ -81,6 +85,8 @@ type Source struct {
 	Version  string   // of this program
 	DataDir  DataDir  // holds a temporary copy, unless the store is a store.BackupSource
 	Progress Progress // of that copy; may be nil
+
+	SessionKey []byte // goes into an archive; may be nil
 }
 
 // Write writes the current board into an archive while placements continue. It writes nothing if another backup is
@@ -93,6 +99,7 @@ func (s Source) Write(ctx context.Context, w io.Writer) (err error) {
 	m := Manifest{
 		Format: Format, Version: s.Version, Store: "pebble", StoreFormat: meta.Format,
 		Epoch: fmt.Sprintf("%016x", meta.Epoch), AtMs: time.Now().UnixMilli(),
+		SessionKey: hex.EncodeToString(s.SessionKey),
 	}
 	files, release, err := s.Files(ctx, meta)
 	if err != nil {

@@ -101,6 +101,9 @@ func (d DataDir) DiscardDraft() error {
 	return d.rename(d.draft(), incomplete)
 }
 
+// HasStore reports whether the directory has a board's store, or one that Finish will put in place.
+func (d DataDir) HasStore() bool { return exists(d.Board()) || d.hasStaged() }
+
 func (d DataDir) hasStaged() bool { return exists(d.draft()) || exists(d.ready()) }
 
 // makeReady lets the complete board in dir take the current board's place in the continuous backup, and renames it.

@@ -27,3 +27,16 @@ func NewerScheduled(archive string) (paths []string, others int, _ error) {
 	}
 	return paths, others, err
 }
+
+// NewestScheduled returns the path of the newest scheduled backup in a directory, of any board, or "" if it finds none.
+func NewestScheduled(dir string) (path string) {
+	entries, _ := os.ReadDir(dir) // NewSchedule reports a directory that cannot be read
+	newest := ""
+	for _, entry := range entries {
+		match := scheduledName.FindStringSubmatch(entry.Name())
+		if match != nil && match[3] != partialSuffix && match[2] > newest {
+			path, newest = filepath.Join(dir, entry.Name()), match[2]
+		}
+	}
+	return path
+}

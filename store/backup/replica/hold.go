@@ -14,7 +14,7 @@ import (
 //
 // Operators run trial restores on spare machines, and a node cannot tell a trial restore from a real one. A trial
 // restore that sent copies would compete with the real server's backup. So would a new server that starts before its
-// restore.
+// restore, and before the folder with its backup is mounted.
 // A sender is therefore held until a person changes its board, as long as the bucket has a backup to protect.
 
 // unchangedWarnAfter is how long a restored board is held before Status.NeedsChange warns the operator.

@@ -57,6 +57,12 @@ func List(ctx context.Context, b bucket.Bucket, p Patience) ([]Board, error) {
 	return c.describeBoards(ctx, branches...)
 }
 
+// HasCopies reports whether a bucket has a copy of any board, whole or damaged. It makes no retries.
+func HasCopies(ctx context.Context, b bucket.Bucket) (bool, error) {
+	c, err := readCatalog(ctx, b, Patience{})
+	return err == nil && c.hasCopies(), err
+}
+
 // describeBoards returns a Board for each branch. Without any branch, it returns an error that wraps ErrNoCopy.
 func (c *catalog) describeBoards(ctx context.Context, branches ...*branch) ([]Board, error) {
 	if len(branches) == 0 && c.subfolder != "" {
