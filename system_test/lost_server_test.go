@@ -95,9 +95,7 @@ func TestLostServerReturnsFromSeaweedFS(t *testing.T) {
 
 	o.kill()
 	command(t, "", "mv", o.dir, old.dir)
-	empty := startNode(t, flags...)
-	empty.awaitBackup("a first attempt", func(s board.BackupStatus) bool { return s.Copied || s.Error != "" })
-	empty.kill()
+	newNode(t, flags...).checkStartFails("placed restore " + location)
 	lostEpoch := ada.Hello().Epoch
 	restore()
 	eventually(t, waitTimeout, "both sessions to follow the restored board", func() bool {

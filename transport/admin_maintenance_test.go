@@ -26,7 +26,7 @@ type fakeMaintenance struct {
 	resets     chan string
 }
 
-func (f *fakeMaintenance) Backup(_ context.Context, w io.Writer) error {
+func (f *fakeMaintenance) Backup(_ context.Context, w io.Writer, _ bool) error {
 	if f.errBefore != nil {
 		return f.errBefore
 	}

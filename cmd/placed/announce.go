@@ -14,7 +14,6 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
@@ -158,9 +157,6 @@ func (c *serveCommand) warnIgnoredFlags(s *terminal.Streams, current board.Setti
 func (c *serveCommand) forgottenFlags() (warnings []string) {
 	if c.EdgeOf != "" {
 		return nil // an edge has no store, and finds its own addresses
-	}
-	if c.Store != "cassandra" && (c.CreateSchema || !slices.Equal(c.CassandraHosts, []string{cassandraflags.DefaultHost})) {
-		warnings = append(warnings, "this node does not use Cassandra. To use it, add --store cassandra.")
 	}
 	if c.Domain == "" && c.AcmeDirectory+c.AcmeCA+c.DomainResolver != "" {
 		warnings = append(warnings, "this node orders no certificate. To get one, add --domain.")

@@ -35,7 +35,7 @@ func TestBackupAndRestore(t *testing.T) {
 	wantSuccess(call("backup", stopped, "--data-dir", s.dir), stopped)
 
 	fresh := filepath.Join(t.TempDir(), "data")
-	wantSuccess(call("restore", running, "--data-dir", fresh, "--by", "zoe"), "placed ctl verify", "copy the board's file session-key")
+	wantSuccess(call("restore", running, "--data-dir", fresh, "--by", "zoe"), "placed ctl verify", "keys are now in")
 	wantSuccess(call("restore", stopped, "--data-dir", fresh, "--yes", "--by", "zoe", "--why", "moved"), "replaced-")
 	if r := call("restore", running, "--data-dir", fresh); r.code != 2 && !strings.Contains(r.stderr, "not confirmed") {
 		t.Errorf("restore without --yes: got %+v, want a refusal", r)

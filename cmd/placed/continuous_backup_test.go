@@ -39,7 +39,8 @@ func TestLoseTheServer(t *testing.T) {
 	}
 
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	serve(t, flags...).stop()
+	wantExit(t, tryToServe(t, flags...), 2, "placed restore "+folder)
+	serve(t).stop() // makes an empty board with other keys
 	failsWith(t, runPlaced(t.Context(), "restore", folder, "--at", "2 days ago"))
 	wantContains(t, runPlaced(t.Context(), "restore", folder, "--list").stdout, report.Epoch)
 	mustRun(t, "restore", folder, "--yes")
@@ -65,7 +66,9 @@ func TestLoseTheServer(t *testing.T) {
 // A place that is down does not stop the start. The status says so until the copy is current.
 func TestBackupOutageIsShown(t *testing.T) {
 	blocker := tempFile(t, "disk", "a file in the place of a folder")
-	s := serve(t, "--width=20", "--height=20", "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
+	t.Setenv("PLACED_DATA_DIR", t.TempDir())
+	serve(t, "--width=20", "--height=20").stop()
+	s := serve(t, "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
 	eventually(t, "a failure", func() bool { return s.backupStatus().Error != "" && !s.backupStatus().Copied })
 	if err := os.Remove(blocker); err != nil {
 		t.Fatal(err)
@@ -125,7 +128,7 @@ func TestOnlyAPublicBoardMissesItsBackup(t *testing.T) {
 func TestArchiveCanBeTested(t *testing.T) {
 	_, archive := serveWithTrolls(t)
 	got := strings.Join(strings.Fields(runPlaced(t.Context(), "test-backup", archive).stdout), " ")
-	wantContains(t, got, "placements 3", "violations 0", "session key absent")
+	wantContains(t, got, "placements 3", "violations 0", "session key right")
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	if r := runPlaced(t.Context(), "test-backup", archive); r.code != 1 || !strings.Contains(r.stderr, "is not the board's") {
 		t.Errorf("got %+v, want a failure that names the session key", r)

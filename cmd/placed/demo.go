@@ -55,11 +55,7 @@ func detachDemoFromVariables(parser *kong.Kong) error {
 // AfterApply is kong's hook after parsing. It decides whether the demo is a cluster, and on which store.
 func (c *demoCommand) AfterApply(parsed *kong.Context) error {
 	given := givenFlags(parsed)
-	for name, isGiven := range given {
-		isCassandraFlag := strings.HasPrefix(name, "cassandra-") || name == "create-schema"
-		if !isGiven || !isCassandraFlag {
-			continue
-		}
+	if name := firstCassandraFlag(given); name != "" {
 		if given["store"] && c.Store != "cassandra" {
 			return fmt.Errorf("--%s does not go with --store %s: leave out one of them", name, c.Store)
 		}

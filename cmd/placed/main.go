@@ -192,7 +192,11 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 		flags.applyLogFormat(s)
 	}
 	cmdline.WarnUnknownVariables(s.Err, command.Selected(), unknown)
-	if err := command.Run(); err != nil {
+	err = checkStoreGiven(command)
+	if err == nil {
+		err = command.Run()
+	}
+	if err != nil {
 		fmt.Fprintf(s.Err, "placed: %s\n", terminal.ErrorText(err))
 		if terminal.IsUsageError(err) {
 			return usageExitCode(args)

@@ -40,7 +40,7 @@ func TestAMovedBoardIsRefusedUntilItMovesBack(t *testing.T) {
 	wantLacks(t, moved.mustCtl("status").stdout, mayBeOld)
 	eventually(t, "the move to be final", func() bool { return datadir.CheckServable(old.dir) != nil })
 	moved.stop()
-	wantExit(t, tryToServe(t, old.dir), 2, "has moved to Cassandra", keyspaceIn(keyspace))
+	wantExit(t, tryToServe(t, "--data-dir", old.dir), 2, "has moved to Cassandra", keyspaceIn(keyspace))
 
 	archive := filepath.Join(t.TempDir(), "back.tar")
 	mustRun(t, append([]string{"backup", archive}, withDir...)...)

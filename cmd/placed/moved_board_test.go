@@ -51,10 +51,10 @@ const mayBeOld = "this board may be an old copy"
 func markIn(dir string) string { return filepath.Join(dir, "board", "MOVED") }
 
 // tryToServe runs a node that should refuse to start.
-func tryToServe(t *testing.T, dir string) result {
+func tryToServe(t *testing.T, flags ...string) result {
 	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
-	return runPlaced(ctx, slices.Concat([]string{"serve", "--data-dir", dir}, freePorts)...)
+	return runPlaced(ctx, slices.Concat([]string{"serve"}, freePorts, flags)...)
 }
 
 // wantServedWithWarning checks that the embedded board can be served, and then backed up. Both must name otherStore.
@@ -105,9 +105,9 @@ func TestAFinalMarkStopsTheServiceUntilItIsDeleted(t *testing.T) {
 	trial := move
 	trial.Flags = "--cassandra-keyspace spare"
 	trial.Begin()
-	wantExit(t, tryToServe(t, move.Dir), 2, move.Flags, "To move it back", markIn(move.Dir))
+	wantExit(t, tryToServe(t, "--data-dir", move.Dir), 2, move.Flags, "To move it back", markIn(move.Dir))
 	t.Setenv(notifyVariable, filepath.Join(t.TempDir(), "notify"))
-	wantExit(t, tryToServe(t, move.Dir), exitWrongSetting, move.Flags)
+	wantExit(t, tryToServe(t, "--data-dir", move.Dir), exitWrongSetting, move.Flags)
 	if err := os.Remove(markIn(move.Dir)); err != nil {
 		t.Fatal(err)
 	}

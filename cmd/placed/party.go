@@ -110,6 +110,7 @@ func (p *party) serve(ctx context.Context, s *terminal.Streams) error {
 	if err != nil {
 		return err
 	}
+	flags.hostsOwnMachine = true
 	welcome := sync.OnceFunc(func() { // the node listens again after a reset
 		err := p.welcome(ctx, s, "The party is running. Closing this window stops it, and the next start continues it.")
 		if err != nil && ctx.Err() == nil {

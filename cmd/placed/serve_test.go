@@ -167,10 +167,8 @@ func TestServeWarnsOfForgottenFlags(t *testing.T) {
 		"--gossip-listen 127.0.0.1:7946":    "",
 		"--gossip-listen 192.0.2.1:7946 --remote-listen 192.0.2.1:77": "",
 		"--edge-of 192.0.2.1:7947 --advertise 192.0.2.2":              "",
-		"--create-schema":                "add --store cassandra",
-		"--cassandra-hosts 192.0.2.1":    "add --store cassandra",
-		"--remote-listen 192.0.2.1:7947": "add --gossip-listen",
-		"--gossip-listen 192.0.2.1:7946": "Set --remote-listen",
+		"--remote-listen 192.0.2.1:7947":                              "add --gossip-listen",
+		"--gossip-listen 192.0.2.1:7946":                              "Set --remote-listen",
 	} {
 		var command serveCommand
 		if _, err := kong.Must(&command).Parse(strings.Fields(flags)); err != nil { // only parses: nothing is started

@@ -28,7 +28,10 @@ func TestWrongSessionKeyIsReported(t *testing.T) {
 		}
 	}
 	wantNone(warningsIn(old))
-	mustRun(t, "backup", archive)
+	if err := os.Remove(filepath.Join(old, "session-key")); err != nil {
+		t.Fatal(err)
+	}
+	wantContains(t, runPlaced(t.Context(), "backup", archive).stderr, "lacks the board's session key")
 	wantNone(warningsIn(dir))
 	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "the session key here is not the backup")
 	warning := warningsIn(dir)

@@ -335,7 +335,8 @@ var storedStates = []storedState{
 			return err == nil && len(lineage) == 1
 		},
 	},
-	fileState("session key and other secrets", "session-key admin-token metrics-token join-key"),
+	fileState("the session key", "session-key"),
+	fileState("other secrets", "admin-token metrics-token join-key"),
 	fileState("scheduled backups, replaced boards and certificates", "backups board.replaced acme"),
 }
 

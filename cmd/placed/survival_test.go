@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 )
 
 // This file tries each cell of the table in docs/what-survives.md. survival_states_test.go has the code of its rows.
@@ -55,8 +53,6 @@ var survivalColumns = []struct {
 		b.start()
 	}},
 	{"move", func(b *usedBoard) {
-		key := readText(b.t, filepath.Join(os.Getenv("PLACED_DATA_DIR"), datadir.SessionKeyFile))
-		b.t.Setenv("PLACED_SESSION_KEY", strings.TrimSpace(key))
 		b.t.Setenv("PLACED_DATA_DIR", filepath.Join(b.t.TempDir(), "data"))
 		mustRun(b.t, "restore", b.archive)
 		b.start()

@@ -16,9 +16,9 @@ import (
 
 // Maintenance backs up and resets the board.
 type Maintenance interface {
-	// Backup writes an archive of the current board.
+	// Backup writes an archive of the current board. On a server, only an operator's archive has the session key.
 	// If the store cannot make one now, it writes nothing and the error wraps board.ErrRefused.
-	Backup(ctx context.Context, w io.Writer) error
+	Backup(ctx context.Context, w io.Writer, forOperator bool) error
 	// Reset replaces the board with an empty one that has a new epoch and the same settings.
 	// It returns once the reset is recorded. The node then closes its sessions and restarts.
 	Reset(ctx context.Context, by, why string) error
@@ -58,7 +58,7 @@ func (h *Backups) postBackup(w http.ResponseWriter, r *http.Request) error {
 	out := newDownload(w, h.WriteTimeout, "application/x-tar", "tar")
 	buffered := bufio.NewWriterSize(out, archiveBufferBytes)
 	began := time.Now()
-	err = h.Maintenance.Backup(r.Context(), buffered)
+	err = h.Maintenance.Backup(r.Context(), buffered, route.CallerOf(r).Has(route.Operator))
 	if err != nil && !out.started {
 		return err
 	}

@@ -21,9 +21,6 @@ import (
 // PasswordVariable is the variable with the password of --cassandra-user: other processes can read flags.
 const PasswordVariable = "PLACED_CASSANDRA_PASSWORD"
 
-// DefaultHost is the default of --cassandra-hosts.
-const DefaultHost = "127.0.0.1:9042"
-
 // Flags say where Cassandra is and how a board is kept there.
 type Flags struct {
 	CassandraHosts      []string `default:"127.0.0.1:9042" help:"Addresses of some Cassandra hosts. The node finds the rest of the data centre through them."`

@@ -101,7 +101,7 @@ func open(dir string, memory memlimit.Limit, spareFiles int, log *slog.Logger, r
 	config.ReadOnly = readOnly
 	st, err := pebble.Open(config)
 	if err != nil {
-		return nil, err
+		return nil, ExplainDamage(dir, err)
 	}
 	dataDir.KeepPrivate(log)
 	return &Store{Store: st, lock: lock}, nil

@@ -18,8 +18,7 @@ func (n *Node) scheduleBackups(context.Context) error {
 		return nil
 	}
 	schedule, err := backup.NewSchedule(backup.ScheduleConfig{
-		Source: n.backupSource(), Epoch: n.system.Reader.Epoch(),
-		Dir:   cmp.Or(config.Dir, filepath.Join(n.config.DataDir, "backups")),
+		Source: n.backupSource(), Epoch: n.system.Reader.Epoch(), Dir: n.scheduledDir(),
 		Every: config.Every, Keep: config.Keep, Log: n.log, Metrics: n.metrics,
 	})
 	if err != nil {
@@ -30,6 +29,11 @@ func (n *Node) scheduleBackups(context.Context) error {
 		Round: schedule.BackUpWhenDue, YieldsTo: n.system.Reader.FrameNumber, YieldsFor: backupYieldsFor(config.Every),
 	})
 	return nil
+}
+
+// scheduledDir returns the directory of the scheduled backups.
+func (n *Node) scheduledDir() string {
+	return cmp.Or(n.config.Scheduled.Dir, filepath.Join(n.config.DataDir, "backups"))
 }
 
 // backupYieldsFor returns how long a backup from Cassandra may yield to placements. The rest of the interval is left

@@ -19,21 +19,29 @@ import (
 var errEdgeHasNoData = fmt.Errorf("%w: this node is an edge and has no data: send the command to its owner", board.ErrRefused)
 
 // Backup implements operate.Maintenance.
-func (n *Node) Backup(ctx context.Context, w io.Writer) error {
+func (n *Node) Backup(ctx context.Context, w io.Writer, forOperator bool) error {
 	if _, edge := n.store.(*join.EdgeStore); edge {
 		return fmt.Errorf("%w. In a browser, open your host link at the address of the main server, "+
 			"and download the backup there", errEdgeHasNoData)
 	}
-	return asRefusal(n.backupSource().Write(ctx, w))
+	source := n.backupSource()
+	if !forOperator && !n.config.HostsOwnMachine { // with the key, a host could sign in as anybody
+		source.SessionKey = nil
+	}
+	return asRefusal(source.Write(ctx, w))
 }
 
+// backupSource returns the board with its session key.
 func (n *Node) backupSource() backup.Source {
-	return backup.Source{Store: n.store, Version: n.config.Version, DataDir: backup.DataDir{Dir: n.config.DataDir}}
+	return backup.Source{
+		Store: n.store, SessionKey: n.serverConfig.SessionKey,
+		Version: n.config.Version, DataDir: backup.DataDir{Dir: n.config.DataDir},
+	}
 }
 
 // asRefusal wraps an error in board.ErrRefused if the store refused the operation without changing anything.
 func asRefusal(err error) error {
-	if errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) {
+	if errors.Is(err, store.ErrBusy) || errors.Is(err, store.ErrFull) || errors.Is(err, store.ErrCorrupt) {
 		return fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/migrate"
 )
@@ -68,6 +69,12 @@ func (n *Node) openOwnStore(ctx context.Context) (store.Store, error) {
 		defer cancel()
 		return n.config.Cassandra.Open(ctx, n.log, n.metrics)
 	default:
+		// checkNewBoard would be too late here: a restore would find an empty store, and ask before it replaces that.
+		if !(backup.DataDir{Dir: n.config.DataDir}).HasStore() {
+			if err := n.checkBackupsAreEmpty(ctx); err != nil {
+				return nil, err
+			}
+		}
 		st, err := datadir.Open(n.config.DataDir, n.config.Memory, n.config.SpareFiles, n.log)
 		if err != nil {
 			return nil, err
@@ -78,4 +85,21 @@ func (n *Node) openOwnStore(ctx context.Context) (store.Store, error) {
 		st.Shared = shared
 		return st, nil
 	}
+}
+
+// explainDamage adds the way to restore if the embedded store has opened, and err says that it is damaged.
+func (n *Node) explainDamage(err error) error {
+	if _, isEmbedded := n.store.(*datadir.Store); isEmbedded {
+		return datadir.ExplainDamage(n.config.DataDir, err)
+	}
+	return err
+}
+
+// damageWarnings warns if the embedded store has found a damaged file since the start.
+func (n *Node) damageWarnings() []string {
+	st, isEmbedded := n.store.(*datadir.Store)
+	if !isEmbedded || st.Damage() == nil {
+		return nil
+	}
+	return []string{n.explainDamage(st.Damage()).Error()}
 }

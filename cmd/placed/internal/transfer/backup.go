@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
@@ -38,10 +39,15 @@ func (c *BackupCommand) Run(ctx context.Context, s *terminal.Streams, version Ve
 	saveFrom := func(st store.Store) error {
 		bar := &progressBar{out: s.Err, quiet: c.Quiet}
 		source := backup.Source{Store: st, Version: string(version), DataDir: dir, Progress: bar.showCopy}
+		source.SessionKey = c.boardsKey(ctx, st)
 		err := c.save(s, func(w io.Writer) error {
 			defer bar.clear()
 			return source.Write(ctx, w)
 		})
+		if err == nil && source.SessionKey == nil {
+			fmt.Fprintf(s.Err, "The archive lacks the board's session key, which is neither in %s nor in "+
+				"PLACED_SESSION_KEY. To include it, name a running node with --admin.\n", c.DataDir)
+		}
 		if errors.Is(err, store.ErrNotFound) && c.inCassandra() {
 			err = fmt.Errorf("keyspace %s has no board: check --cassandra-keyspace", c.CassandraKeyspace)
 		}
@@ -75,9 +81,20 @@ func (c *BackupCommand) Run(ctx context.Context, s *terminal.Streams, version Ve
 	return c.save(s, ctl.DownloadBackup(ctx, admin))
 }
 
+// boardsKey returns the session key that this machine has, or nil if it has none or that of another board.
+func (c *BackupCommand) boardsKey(ctx context.Context, st store.Store) []byte {
+	key := sessionKeyOf(c.DataDir)
+	hash, err := app.ReadKeyHash(ctx, st)
+	if err == nil && hash != nil && hash.Rejects(key) {
+		return nil
+	}
+	return key
+}
+
 // save stores the archive that write produces.
 func (c *BackupCommand) save(s *terminal.Streams, write func(io.Writer) error) error {
 	if c.File == "-" {
+		_ = terminal.PrepareLinkOutput(s) // the archive is as secret as links, but a disk without modes must take it
 		return terminal.UsageIfInvalid(writeStdout(s, write))
 	}
 	path, m, err := ctl.SaveBackup(c.File, write)

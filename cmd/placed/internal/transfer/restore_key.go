@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/placed-board/placed/app"
@@ -37,6 +38,10 @@ func (c *RestoreCommand) restoreKeys(ctx context.Context, s *terminal.Streams, s
 	written, err := datadir.WriteKeys(c.DataDir, keys, overwrite, replaced)
 	if err != nil {
 		return fmt.Errorf("the board is restored, but its keys are not: %w. Run the same command again", err)
+	}
+	if key != nil && replaced != "" && slices.Contains(written, datadir.SessionKeyFile) {
+		fmt.Fprintf(s.Out, "The backup's session key replaces the one that is now in %s. "+
+			"If you had given up the backup's key because it has leaked, replace it again.\n", replaced)
 	}
 	if len(written) > 0 {
 		fmt.Fprintf(s.Out, "The backup's keys are now in %s: %s.\n", c.DataDir, strings.Join(written, ", "))

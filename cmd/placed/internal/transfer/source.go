@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/backup/replica"
@@ -61,18 +62,30 @@ func (f *sourceFlags) open(ctx context.Context, s *terminal.Streams) (*source, e
 	case f.At != "" || f.Board != "":
 		return nil, terminal.Usagef("--at and --board choose a copy in a continuous backup, and %s is no such folder or bucket", f.File)
 	case f.File == "-":
-		from.unpack = backup.Archive(os.Stdin)
+		from.unpack = from.notingKey(backup.Archive(os.Stdin))
 		return from, nil
 	}
 	file, err := os.Open(f.File)
 	if err != nil {
 		return nil, err
 	}
-	from.unpack, from.close = backup.Archive(file), file.Close
-	from.unpackNewest = func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+	from.unpack, from.close = from.notingKey(backup.Archive(file)), file.Close
+	unpackNewer := func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
 		return from.unpackNewerScheduled(f.File, dir, confirm)
 	}
+	from.unpackNewest = from.notingKey(unpackNewer) // the operator may have replaced a key that had leaked
 	return from, nil
+}
+
+// notingKey returns an unpacker that also notes the archive's session key, if it has one.
+func (s *source) notingKey(unpack backup.Unpacker) backup.Unpacker {
+	return func(dir string, confirm func(*backup.Manifest) error) (backup.Manifest, error) {
+		m, err := unpack(dir, confirm)
+		if err == nil && m.SessionKey != "" {
+			s.keys = map[string][]byte{datadir.SessionKeyFile: []byte(m.SessionKey + "\n")}
+		}
+		return m, err
+	}
 }
 
 // unpackNewerScheduled unpacks the newest scheduled backup after an archive that is not damaged.
