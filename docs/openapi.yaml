@@ -3063,7 +3063,7 @@ paths:
       operationId: deskPostBackup
       summary: The whole board in one archive (host)
       description: >-
-        A consistent snapshot as a tar archive, with manifest.json first and SHA256SUMS last. A failure midway aborts the connection. The status is 409 on an edge, while another backup runs, or if the node's disk is nearly full. A board on Cassandra is copied before the first byte is sent, which can take minutes.
+        A consistent snapshot as a tar archive, with manifest.json first and SHA256SUMS last. A failure midway aborts the connection. The archive has the session key if an operator or a party's host asks for it. The status is 409 on an edge, while another backup runs, or if the node's disk is nearly full. A board on Cassandra is copied before the first byte is sent, which can take minutes.
       security: [{cookie: []}, {token: []}]
       responses:
         "200":

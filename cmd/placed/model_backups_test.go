@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/testkit/model"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -62,8 +63,8 @@ func (m *modelNode) Restore(how model.Restore) error {
 		err = os.RemoveAll(m.dir)
 	case m.emptyStore != nil:
 		m.storeFlags = m.emptyStore()
-	default:
-		err = os.RemoveAll(m.boardDir())
+	default: // the archive has to bring the session key back too
+		err = errors.Join(os.RemoveAll(m.boardDir()), os.RemoveAll(filepath.Join(m.dir, datadir.SessionKeyFile)))
 	}
 	if err != nil {
 		return err

@@ -163,8 +163,10 @@ func TestRestoreNamesNewerCopiesOfAnotherBoard(t *testing.T) {
 	first.paint("ann", 0, 5)
 	firstID := first.awaitGreenBackup().Board
 	first.stop()
-	second := serve(t, backedUpFlags(folder)...)
+	second := serve(t, backedUpFlags(t.TempDir())...) // a node creates no board beside the first one's backup
 	second.paint("bob", 0, 5)
+	second.stop()
+	second = serve(t, append(backedUpFlags(folder), "--data-dir", second.dir)...)
 	secondID := second.awaitGreenBackup().Board
 	second.stop()
 	restore := func(id string) string { return restoreOutput(t, folder, "--board", id, "--data-dir", t.TempDir()) }

@@ -87,12 +87,16 @@ func (n *Node) openOwnStore(ctx context.Context) (store.Store, error) {
 	}
 }
 
-// explainDamage adds the way to restore if the embedded store has opened, and err says that it is damaged.
+// explainDamage adds the way to restore if a start has failed because the embedded store is damaged.
+// The result counts as wrong usage, so that systemd does not repeat the start and its message every second.
 func (n *Node) explainDamage(err error) error {
-	if _, isEmbedded := n.store.(*datadir.Store); isEmbedded {
-		return datadir.ExplainDamage(n.config.DataDir, err)
+	if n.config.Store != storePebble || n.config.isEdge() || !errors.Is(err, store.ErrCorrupt) {
+		return err
 	}
-	return err
+	if _, hasOpened := n.store.(*datadir.Store); hasOpened { // otherwise datadir.Open has explained the damage
+		err = datadir.ExplainDamage(n.config.DataDir, err)
+	}
+	return terminal.UsageError(err)
 }
 
 // damageWarnings warns if the embedded store has found a damaged file since the start.
@@ -101,5 +105,5 @@ func (n *Node) damageWarnings() []string {
 	if !isEmbedded || st.Damage() == nil {
 		return nil
 	}
-	return []string{n.explainDamage(st.Damage()).Error()}
+	return []string{datadir.ExplainDamage(n.config.DataDir, st.Damage()).Error()}
 }
