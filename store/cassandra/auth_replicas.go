@@ -37,17 +37,9 @@ func (w loginWatcher) Challenge(challenge []byte) ([]byte, gocql.Authenticator, 
 
 // AuthReplicaCheck returns a worker that fails while system_auth has too few replicas, or cannot be checked.
 func (s *Store) AuthReplicaCheck() worker.Worker {
-	var verdict error
-	round := func(ctx context.Context) error {
-		// During an outage of Cassandra, keep the last verdict. The outage has its own warnings.
-		if err := s.checkAuthReplicas(ctx); !IsTemporary(err) {
-			verdict = err
-		}
-		return verdict
-	}
 	return worker.Worker{
 		Name: "auth-replicas", Outage: "one failed Cassandra node may stop all placements",
-		Every: authCheckEvery, Round: round,
+		Every: authCheckEvery, Round: keepVerdictInOutage(s.checkAuthReplicas),
 	}
 }
 

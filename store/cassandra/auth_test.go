@@ -92,17 +92,3 @@ func TestDocumentedGrantsCreateTheSchema(t *testing.T) {
 	creator.Keyspace = confined.Keyspace
 	mustApply(t, mustOpen(t, withSchema(t, creator)), shardCommit(1, 1, 1))
 }
-
-// TestSyncCheckSaysThatItWasSkipped: silence must mean that Cassandra syncs. The grant that the warning names makes the check work.
-func TestSyncCheckSaysThatItWasSkipped(t *testing.T) {
-	admin, user := strictSchema(t)
-	allowed := newRole(t, admin, "SELECT ON KEYSPACE "+admin.Keyspace, "SELECT ON system_views.settings")
-	for want, cfg := range map[string]Config{"cannot check": user, "answers before its disk": allowed} {
-		var log testlog.Buffer
-		cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
-		mustOpen(t, cfg)
-		if !strings.Contains(log.String(), want) {
-			t.Errorf("got log %q, want %q", log.String(), want)
-		}
-	}
-}

@@ -47,6 +47,7 @@ type fakeHost struct {
 
 	frozen      atomic.Bool  // it drops all requests
 	hidesAuth   atomic.Bool  // it denies that the keyspace system_auth exists
+	isLossy     atomic.Bool  // it reads its settings from the table lossy_settings
 	statements  atomic.Int64 // executed, without batches
 	statusAsked atomic.Bool  // the driver wants to hear from it which hosts are down
 }
@@ -147,6 +148,9 @@ func (r *fakeRing) redirect(h *fakeHost, body []byte) []byte {
 		"system.local WHERE", fmt.Sprintf("%s.self WHERE host = %d AND", r.direct.Keyspace, h.number),
 		"system.peers_v2", fmt.Sprintf("%s.others WHERE host = %d", r.direct.Keyspace, h.number),
 	).Replace(string(body[4:end]))
+	if h.isLossy.Load() {
+		stmt = strings.ReplaceAll(stmt, "system_views.settings", r.direct.Keyspace+".lossy_settings")
+	}
 	if h.hidesAuth.Load() {
 		stmt = strings.ReplaceAll(stmt, "'system_auth'", "'hidden'")
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // Open connects to the cluster and checks hosts, data centre, keyspace, tables and replication. If the board exists, it
-// also checks its format (store.ErrFormat) and data centre. It creates nothing. Each error is one line. Settings that
-// work but weaken durability are logged as warnings.
+// also checks its format (store.ErrFormat) and data centre. It creates nothing. Each error is one line. It accepts a
+// Cassandra that can lose writes, so that a board can be rescued from there; see Store.CheckDurability.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err

@@ -112,18 +112,3 @@ func TestNoClientTimestamps(t *testing.T) {
 		t.Fatalf("blocks %v, %v", blocks, err)
 	}
 }
-
-// TestPeriodicSyncWarning: replicas that lose power together lose unsynced writes, so placed warns.
-func TestPeriodicSyncWarning(t *testing.T) {
-	cfg, _ := strictSchema(t)
-	session := rawSession(t, cfg)
-	mustExec(t, session, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = {'class': 'NetworkTopologyStrategy', '"+testDC+"': 3}")
-	var log testlog.Buffer
-	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
-	if err := checkReplication(t.Context(), &driverSession{Session: session}, &cfg, localDataCentre{name: testDC, nodes: 3, allNames: []string{testDC}}); err != nil {
-		t.Fatal(err)
-	}
-	if logged := log.String(); strings.Contains(logged, "copies") || !strings.Contains(logged, "commitlog_sync") {
-		t.Errorf("got log %q, want a warning about syncing and none about copies", logged)
-	}
-}

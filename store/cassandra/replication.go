@@ -3,11 +3,12 @@ package cassandra
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/placed-board/placed/internal/worker"
 )
 
 const (
@@ -17,6 +18,8 @@ const (
 	// replicationMax is the most copies that Config.Replication may ask for in one data centre.
 	replicationMax = 9
 )
+
+const replicationRead = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?"
 
 // unnamedDataCentre is the key that parseReplication gives to a number without a name. It means the local data centre.
 const unnamedDataCentre = ""
@@ -81,9 +84,8 @@ func replicationClause(text string, dc localDataCentre) (string, error) {
 }
 
 // checkReplication refuses a keyspace in which requests could never succeed, or would not be ordered. It warns if the
-// keyspace could lose accepted placements.
+// keyspace has too few replicas.
 func checkReplication(ctx context.Context, session *driverSession, cfg *Config, dc localDataCentre) error {
-	const replicationRead = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?"
 	var replication map[string]string
 	err := session.querySystemTable(ctx, replicationRead, cfg.Keyspace).Scan(&replication)
 	if err != nil {
@@ -106,7 +108,6 @@ func checkReplication(ctx context.Context, session *driverSession, cfg *Config, 
 			"one failed node can stop placements, one failed disk can lose them",
 			"keyspace", cfg.Keyspace, "copies", copies, "want", replicationDefault)
 	}
-	warnIfPeriodicSync(ctx, session, cfg.Log)
 	return nil
 }
 
@@ -144,20 +145,33 @@ func localReplicas(replication map[string]string, dc localDataCentre) (int, erro
 	return copies, nil
 }
 
-// warnIfPeriodicSync warns if the queried host acknowledges writes before it has synced its commit log to disk.
-// More copies do not help. Paxos uses the same log, so replicas that lose power together can forget a commit that they
-// agreed on. warnIfPeriodicSync also warns if it cannot read the setting, which needs a permission of its own.
-func warnIfPeriodicSync(ctx context.Context, session *driverSession, log *slog.Logger) {
-	const syncModeRead = "SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'"
-	var syncMode string
-	err := session.querySystemTable(ctx, syncModeRead).Scan(&syncMode)
-	if err != nil {
-		log.Warn("cannot check that Cassandra syncs its disk before it answers: "+
-			"make sure that commitlog_sync is batch or group, or grant this user SELECT on system_views.settings",
-			"error", session.withHostInOneLine(err))
-	} else if syncMode == "periodic" {
-		log.Warn("Cassandra answers before its disk has the data, " +
-			"so accepted placements can be lost when machines lose power together: " +
-			"set commitlog_sync to batch or group, see docs/cluster.md")
+// ReplicaCheck returns a worker that fails while the keyspace has fewer replicas than a new keyspace would get.
+// Raising the number is left to the operator, because new replicas are empty until a repair.
+func (s *Store) ReplicaCheck() worker.Worker {
+	return worker.Worker{
+		Name: "replicas", Outage: "one failed disk can lose the board",
+		Every: settingsCheckEvery, Round: keepVerdictInOutage(s.checkReplicas),
 	}
+}
+
+func (s *Store) checkReplicas(ctx context.Context) error {
+	dc := localDataCentre{name: s.dataCentre, nodes: len(s.session.hosts.all())}
+	want := min(replicationDefault, dc.nodes)
+	if want <= 1 {
+		return nil
+	}
+	var replication map[string]string
+	if err := s.session.querySystemTable(ctx, replicationRead, s.keyspace).Scan(&replication); err != nil {
+		return fmt.Errorf("read the replication of keyspace %s: %w", s.keyspace, oneLineError{err})
+	}
+	copies, err := localReplicas(replication, dc)
+	if err != nil {
+		return fmt.Errorf("the keyspace %s %w", s.keyspace, err)
+	}
+	if copies < want {
+		return fmt.Errorf("the ring has %d nodes, but the keyspace %s has too few replicas: %d. "+
+			`Stop placed before you add replicas, and follow "Raise the replication factor" `+
+			"in docs/cassandra-maintenance.md", dc.nodes, s.keyspace, copies)
+	}
+	return nil
 }

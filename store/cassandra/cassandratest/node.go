@@ -55,6 +55,8 @@ type Options struct {
 	DataMiB int
 	// PeriodicSync makes the node answer before its disk has the data, as Cassandra does by default.
 	PeriodicSync bool
+	// GroupSync makes the node collect writes for 2 ms, sync them, and only then answer.
+	GroupSync bool
 	// AutoSnapshot leaves auto_snapshot at its default, so the node keeps a snapshot of each dropped table.
 	AutoSnapshot bool
 	// TLS makes the node require TLS from clients; nil is plain text.
