@@ -77,6 +77,15 @@ func (t *ShardTickets) RaiseLowWater(mark uint64) {
 	}
 }
 
+// NewestCommit returns the newest commit that the shard has certainly made, judging by its tickets and its mark.
+func (t *ShardTickets) NewestCommit() uint64 {
+	newest := max(t.LowWater, 1) - 1
+	for ticket := range t.Seen {
+		newest = max(newest, ticket.Commit)
+	}
+	return newest
+}
+
 // Apply adds one journal entry. It applies every record, because the journal contains no ticket twice.
 func (s *BlockState) Apply(version uint64, c *BlockCommit) error {
 	if version != s.Version+1 {

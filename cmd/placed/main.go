@@ -11,6 +11,7 @@
 //	placed version        print the program's version and commit
 //	placed test-backup    restore a backup into a temporary folder, and check it
 //	placed delete-backup  delete one board from a continuous backup
+//	placed revive         make a board work again after Cassandra has lost commits
 //	placed test-webhooks  send a test message to each webhook
 //	placed completion     print a shell's completion script
 //	placed help ...       explain a command, as its flag --help does
@@ -53,7 +54,7 @@
 //	node            starts and stops a node, from the config that the flags become
 //	join            connects a node's actors to its cluster, and an edge to its owner
 //	ctl             placed ctl
-//	transfer        placed import, export, backup and restore
+//	transfer        placed import, export, backup, restore and revive
 //	demo            the simulated players of placed demo
 //	democluster     the processes, the balancer and the operators' listener of the demo's cluster
 //	desktop         the user's data folder and browser, for placed party
@@ -97,6 +98,7 @@ type commands struct {
 
 	TestBackup   transfer.TestBackupCommand   `cmd:"" help:"Check that a backup can be restored, without touching the live board."`
 	DeleteBackup transfer.DeleteBackupCommand `cmd:"" help:"Delete all copies of one board from a continuous backup."`
+	Revive       transfer.ReviveCommand       `cmd:"" help:"Make a stopped board work again after Cassandra has lost commits. Repair Cassandra first."`
 	TestWebhooks testWebhooksCommand          `cmd:"" help:"Send a test message to each webhook."`
 	Completion   cmdline.CompletionCommand    `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 

@@ -25,6 +25,7 @@ type table struct {
 //
 // The tables board, shards and journals get only conditional writes, whose timestamps come from Paxos. A plain write,
 // a delete or a TTL would take its timestamp from a clock, and could undo or hide a commit.
+// Only rewrite.go deletes from them, conditionally.
 //
 // In shards and journals, the head is in static columns, which belong to the partition and not to a row. So one batch
 // in one partition can write both the head and the rows.

@@ -13,7 +13,7 @@ import (
 var unitFiles = []string{"/usr/lib/systemd/system/placed.service", "/etc/systemd/system/placed.service"}
 
 // serviceCommands work on an existing board, so they look for the service's.
-var serviceCommands = []string{"ctl", "backup", "restore", "test-backup", "delete-backup", "export"}
+var serviceCommands = []string{"ctl", "backup", "restore", "test-backup", "delete-backup", "export", "revive"}
 
 // sharedSetting matches the variables of /etc/placed.env that these commands need too.
 var sharedSetting = regexp.MustCompile(
