@@ -11,6 +11,9 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
+// lostCommitsAdvice ends each violation which shows that a journal was once longer.
+const lostCommitsAdvice = ". The store has lost commits: see placed revive --help"
+
 // blockCheck replays the journals of blocks, one after the other.
 type blockCheck struct {
 	store  store.Store
@@ -51,8 +54,8 @@ func (c *blockCheck) check(ctx context.Context, block board.BlockID) error {
 		}
 	}
 	if hasSnapshot {
-		c.report.addViolation("I6", "%v: the snapshot of version %d is ahead of the journal's %d",
-			store.Block(block), snapshot.Version, state.Version)
+		c.report.addViolation("I6", "%v: the snapshot of version %d is ahead of the journal's %d%s",
+			store.Block(block), snapshot.Version, state.Version, lostCommitsAdvice)
 	}
 	for i, chunk := range served {
 		if chunk.toCompare {

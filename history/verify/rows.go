@@ -86,7 +86,8 @@ func (c *userCheck) compareChain(user board.UserID, row *store.UserRow, state *u
 func (c *userCheck) noteUnseenTurn(user board.UserID, row *store.UserRow) {
 	commit := row.LastApplied
 	if commit.Version <= c.readUpTo[commit.Block] {
-		c.report.addViolation("I2", "user %q: turn %d was accepted, but is not in %v", user, row.Turn, keyOf(commit))
+		c.report.addViolation("I2", "user %q: turn %d was accepted, but is not in %v%s",
+			user, row.Turn, keyOf(commit), lostCommitsAdvice)
 		return
 	}
 	c.namedByRows[commit.Block] = max(c.namedByRows[commit.Block], commit.Version)
@@ -100,8 +101,8 @@ func (c *userCheck) checkUnreadCommits(ctx context.Context) error {
 			return err
 		}
 		if head.Version < version {
-			c.report.addViolation("I2", "%v: an accepted placement is in commit %d, but the journal ends at %d",
-				store.Block(block), version, head.Version)
+			c.report.addViolation("I2", "%v: an accepted placement is in commit %d, but the journal ends at %d%s",
+				store.Block(block), version, head.Version, lostCommitsAdvice)
 		}
 	}
 	return nil

@@ -58,6 +58,7 @@ type State struct {
 	Observers           Observers
 	Delays              RecentDelays
 	Answers             Answers
+	Versions            Versions
 
 	Draining      atomic.Bool // the node is about to stop
 	StoreLogLimit LogLimiter  // limits the log lines about failures of the store

@@ -25,7 +25,13 @@ func (s *Calls) LoadBlock(to *actor.PID, id board.BlockID, generation uint64) {
 		if err != nil {
 			s.node.StoreFailed("load_block", store.Block(id).String(), err)
 			loaded.Failed = true
+			return loaded
 		}
+		s.node.Versions.Expect(store.Block(id), loaded.State.Version) // a snapshot may be ahead of the journal
+		for shard, tickets := range loaded.State.Shards {
+			s.node.Versions.Expect(store.Shard(int(shard)), tickets.NewestCommit())
+		}
+		s.noteHead(store.Block(id), head)
 		return loaded
 	})
 }
@@ -38,6 +44,8 @@ func (s *Calls) CheckHead(to *actor.PID, id board.BlockID, generation uint64) {
 		head, err := s.node.Store.Head(ctx, store.Block(id))
 		if err != nil {
 			s.node.StoreFailed("check_head", store.Block(id).String(), err)
+		} else {
+			s.noteHead(store.Block(id), head)
 		}
 		return region.HeadChecked{Block: id, Generation: generation, Head: head, Failed: err != nil}
 	})

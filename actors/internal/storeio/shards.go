@@ -27,6 +27,7 @@ func (s *Calls) loadShard(index int, generation uint64) user.ShardLoaded {
 	p := store.Shard(index)
 	head, err := s.node.Store.Head(ctx, p)
 	if err == nil {
+		s.noteHead(p, head)
 		loaded.Head = head
 		err = s.loadRows(ctx, p, head, &loaded)
 	}
@@ -111,6 +112,9 @@ func (s *Calls) scanRows(p store.Partition, e user.ScanRows) user.RowsScanned {
 		if err != nil {
 			s.node.StoreFailed("read_row", p.String(), err)
 			return user.RowsScanned{Generation: e.Generation, Failed: true}
+		}
+		if decoded, err := store.DecodeUserRow(row.Value); err == nil { // the shard deals with a damaged row
+			s.node.Versions.Expect(store.Block(decoded.LastApplied.Block), decoded.LastApplied.Version)
 		}
 		page.Rows = append(page.Rows, row)
 		if len(page.Rows) == user.ScanPageRows {

@@ -109,8 +109,14 @@ func (s *Calls) commitUntilKnown(c *store.Commit) (store.Result, bool) {
 		start := time.Now()
 		result, err := s.node.Store.Commit(s.node.Ctx, c)
 		s.node.Metrics.CountCommit(c, time.Since(start), result, err)
-		// A rejection proves a conflict only if some commit has taken this version. No store should reject a commit
-		// otherwise, but if that happens, the outcome is still unknown.
+		if err == nil && result.Applied {
+			s.node.Versions.Found(c.Partition, c.Head.Version)
+		} else if err == nil {
+			s.node.Versions.Expect(c.Partition, c.Head.Version-1)
+			s.node.Versions.Found(c.Partition, result.Head.Version)
+		}
+		// A rejection proves a conflict only if some commit has taken this version. Otherwise the store lacks earlier
+		// commits. The retry succeeds if a repair of the store brings them back.
 		decided := result.Applied || result.Head.Version >= c.Head.Version
 		switch {
 		case err == nil && decided:
@@ -126,6 +132,14 @@ func (s *Calls) commitUntilKnown(c *store.Commit) (store.Result, bool) {
 		}
 		wait = min(2*wait, CommitRetryMsMax)
 		s.node.Metrics.CountRetry(c)
+	}
+}
+
+// noteHead records the version in a head that was read, and the version of the settings that the head refers to.
+func (s *Calls) noteHead(p store.Partition, head store.Head) {
+	s.node.Versions.Found(p, head.Version)
+	if head.Owner.SettingsVersion > s.node.Settings().Version {
+		s.node.Versions.Expect(store.Settings(), head.Owner.SettingsVersion)
 	}
 }
 
