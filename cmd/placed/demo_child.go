@@ -21,7 +21,7 @@ func runDemoChild(ctx context.Context, s *terminal.Streams) error {
 	flags, err := parseServe(ctx, quiet,
 		"--store=cassandra", "--data-dir="+link.Setup.Dir, "--backup-to="+noBackup, "--log-level=warn",
 		"--listen="+anyPort, "--admin-listen="+anyPort, "--gossip-listen="+anyPort, "--remote-listen="+anyPort,
-		"--trusted-proxies=127.0.0.1", "--drain-notice=1s",
+		"--trusted-proxies=127.0.0.1", "--drain-notice=1s", "--cassandra-accept-loss",
 	)
 	if err != nil {
 		return err
