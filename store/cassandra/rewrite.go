@@ -12,8 +12,13 @@ import (
 // may use the keyspace meanwhile. Writes to the tables board and journals are conditional, to get a Paxos timestamp.
 const (
 	epochWrite        = "UPDATE KEYSPACE.board SET epoch = ? WHERE id = ? IF EXISTS"
-	journalRowReplace = "UPDATE KEYSPACE.journals SET value = ? WHERE journal = ? AND bucket = ? AND version = ? IF EXISTS"
-	bucketDelete      = "DELETE FROM KEYSPACE.journals WHERE journal = ? AND bucket = ? IF head_version != null"
+	journalRowReplace = "UPDATE KEYSPACE.journals SET value = ? " +
+		"WHERE journal = ? AND bucket = ? AND version = ? IF EXISTS"
+	bucketDelete = "DELETE FROM KEYSPACE.journals WHERE journal = ? AND bucket = ?"
+	// bucketCondition goes into a batch with bucketDelete, which cannot have a condition of its own.
+	bucketCondition = "UPDATE KEYSPACE.journals SET head = null " +
+		"WHERE journal = ? AND bucket = ? IF head_version != null"
+
 	snapshotBlockList = "SELECT DISTINCT block FROM KEYSPACE.snapshots"
 	snapshotsDelete   = "DELETE FROM KEYSPACE.snapshots WHERE block = ?"
 )
@@ -57,7 +62,14 @@ func (s *Store) deleteJournal(ctx context.Context, p store.Partition) error {
 	delete(s.journals, p)
 	s.mu.Unlock()
 	for bucket := s.bucketOf(head.Version); bucket >= 0; bucket-- {
-		if err := s.rewrite(ctx, "delete "+p.String(), bucketDelete, p.String(), bucket); err != nil {
+		err := s.request(ctx, requestKind{opCommit, p.Class}, "delete "+p.String(), func() error {
+			b := s.newBatch(ctx)
+			b.Query(s.withKeyspace(bucketDelete), p.String(), bucket)
+			b.Query(s.withKeyspace(bucketCondition), p.String(), bucket)
+			_, err := s.executeBatch(b, ignoredColumns(p)...) // a refusal means that the bucket is gone already
+			return err
+		})
+		if err != nil {
 			return err
 		}
 	}
@@ -86,7 +98,7 @@ func (s *Store) deleteSnapshots(ctx context.Context) error {
 	})
 }
 
-// rewrite sends a conditional write. The error wraps store.ErrNotFound if the row or bucket does not exist.
+// rewrite sends a conditional write. The error wraps store.ErrNotFound if the row does not exist.
 func (s *Store) rewrite(ctx context.Context, what, stmt string, args ...any) error {
 	return s.request(ctx, requestKind{op: opMeta}, what, func() error {
 		applied, err := s.query(ctx, stmt, args...).MapScanCAS(map[string]any{})
