@@ -8,7 +8,7 @@
 //   - Shards and blocks wait for lost versions of the settings. Board repeats the newest settings in their place.
 //
 // The blocks' journals decide what has survived. Nothing here runs by itself, because a replica that is merely empty
-// looks like lost commits (ADR 0052). Begin with [Board].
+// looks like lost commits (ADR 0053). Begin with [Board].
 package revive
 
 import (
