@@ -132,7 +132,9 @@ func (r *Router) finishWaiter(to user.SessionRef, answer func(waiter)) {
 // ForgetSession drops what the router knows of a session that has ended.
 func (r *Router) ForgetSession(id wire.SessionID) {
 	r.remote.forget(id)
-	r.reserved.forget(id)
+	if r.reserved.isWaiting(id) { // only the answer tells whether the request has spent its tile
+		r.node.Env.After(remoteRequestTimeout, func() { r.reserved.giveUp(id) })
+	}
 	r.node.Answers.Forget(r.node.MonoMs(), id)
 }
 

@@ -14,7 +14,7 @@ import (
 // So each request reserves a tile before it is sent, and its answer settles the reservation. The tile stays spent only
 // if the user actor has begun a new placement, and has not refused it.
 
-// reservationsMax is how many unanswered requests of a session are tracked. With one more, the oldest counts as placed.
+// reservationsMax is how many unanswered requests of a session are tracked. With one more, the oldest is given up.
 const reservationsMax = 16
 
 // reservations has the unanswered requests of the sessions that have a budget.
@@ -28,6 +28,7 @@ type reservationStripe struct {
 
 type reservation struct {
 	turn, nonce uint64 // of the request; turn 0 stands for the user's next turn
+	hasTile     bool   // the budget had a tile for the request
 	begun       bool   // the user actor has begun a new placement
 	settle      player.Settle
 }
@@ -36,6 +37,9 @@ type reservation struct {
 func (r reservation) matches(turn, nonce uint64) bool {
 	return r.nonce == nonce && (r.turn == turn || r.turn == 0 || turn == 0)
 }
+
+// giveUp settles a request that has no answer. Its tile stays spent, because the request may have placed it.
+func (r reservation) giveUp() { r.settle(r.hasTile || r.begun, board.CodeOK) }
 
 // reserve takes a tile from the placement's budget. If there is none, the returned placement tells the user actor so.
 func (t *reservations) reserve(m user.PlaceTile) user.PlaceTile {
@@ -53,10 +57,10 @@ func (t *reservations) reserve(m user.PlaceTile) user.PlaceTile {
 	}
 	t.update(id, func(open []reservation) []reservation {
 		if len(open) == reservationsMax {
-			open[0].settle(true, board.CodeOK)
+			open[0].giveUp()
 			open = slices.Delete(open, 0, 1)
 		}
-		return append(open, reservation{turn: m.Request.Turn, nonce: nonce, settle: settle})
+		return append(open, reservation{turn: m.Request.Turn, nonce: nonce, hasTile: waitMs == 0, settle: settle})
 	})
 	return m
 }
@@ -97,11 +101,20 @@ func (t *reservations) answer(id wire.SessionID, outcome board.PlaceOutcome) {
 	})
 }
 
-// forget settles the requests of a session that has ended. They count as placed, or hanging up would save the tile.
-func (t *reservations) forget(id wire.SessionID) {
+// isWaiting reports whether a session has an unanswered request.
+func (t *reservations) isWaiting(id wire.SessionID) (waiting bool) {
+	t.update(id, func(open []reservation) []reservation {
+		waiting = len(open) > 0
+		return open
+	})
+	return waiting
+}
+
+// giveUp settles all unanswered requests of a session.
+func (t *reservations) giveUp(id wire.SessionID) {
 	t.update(id, func(open []reservation) []reservation {
 		for _, r := range open {
-			r.settle(true, board.CodeOK)
+			r.giveUp()
 		}
 		return nil
 	})

@@ -1,0 +1,75 @@
+package router
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/player"
+)
+
+// recordingBudget records for each settled reservation whether it has spent a tile.
+type recordingBudget struct {
+	waitMs int64
+	spent  []bool
+}
+
+func (b *recordingBudget) Reserve() (int64, player.Settle) {
+	return b.waitMs, func(placed bool, _ board.Code) { b.spent = append(b.spent, placed) }
+}
+
+type stillClock struct{}
+
+func (stillClock) Read() (wallMs, monoMs int64) { return 1, 1 }
+
+// timerEnv keeps the timers, so that a test can fire them.
+type timerEnv struct {
+	recordingEnv
+	timers []func()
+}
+
+func (e *timerEnv) After(_ time.Duration, fire func()) { e.timers = append(e.timers, fire) }
+
+// A script that hangs up must not save a tile. Nor may it spend its neighbours' tiles on refused requests.
+func TestHangingUpSpendsOnlyPlacedTiles(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		waitMs int64
+		answer *board.PlaceOutcome
+		spent  bool
+	}{
+		{"accepted", 0, &board.PlaceOutcome{Verdict: board.VerdictAccepted, Nonce: 7}, true},
+		{"refused", 0, &board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeCooldown, Nonce: 7}, false},
+		{"no answer", 0, nil, true},
+		{"no answer, and no tile left", 1000, nil, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			env, budget := &timerEnv{}, &recordingBudget{waitMs: c.waitMs}
+			r := New(&node.State{
+				Env: env, Self: coretest.NodeA, Clock: node.NewGuardedClock(stillClock{}),
+				Metrics: node.NewMetrics(prometheus.NewRegistry()),
+			})
+			to := r.addWaiter(waiter{})
+			request := board.PlaceRequest{Nonce: 7}
+			sent := r.reserved.reserve(user.PlaceTile{Request: request, ReplyTo: to, Budget: budget})
+			r.removeWaiter(to)
+
+			if c.answer != nil {
+				sent.OnTurn(1, 0) // even a placement that has begun may be refused
+				r.Answer(to, *c.answer)
+			}
+			for _, fire := range env.timers {
+				fire()
+			}
+			if !slices.Equal(budget.spent, []bool{c.spent}) {
+				t.Errorf("the reservations have spent %v, want %v", budget.spent, c.spent)
+			}
+		})
+	}
+}
