@@ -1,6 +1,6 @@
 // The history: shows past boards on the stage. bar.ts has its controls, and replay.ts fetches the boards.
 
-import { addTexts, fetchPastBoard, fetchPastSpan, Refused, t, url } from "../../app.js";
+import { addTexts, Refused, t, url } from "../../app.js";
 import { browserClock } from "../../engine/clock.ts";
 import { Snapshot, type SnapshotBody } from "../../engine/snapshot.ts";
 import type { View } from "../../engine/viewport.ts";
@@ -20,6 +20,7 @@ import { smallPaintedArea } from "./painted-area.ts";
 import { Replay, SEEK_PAUSE_MS, type Failure } from "./replay.ts";
 import { stopsOf, stopsSince } from "./stops.ts";
 import texts from "./texts.json";
+import { fetchPastBoard, fetchPastSpan } from "./past.ts";
 
 addTexts(texts);
 

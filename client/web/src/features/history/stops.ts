@@ -1,7 +1,7 @@
 // Chooses the times at which the history's slider stops. All viewers get the same ones, so caches can serve their
 // boards. Times are whole seconds in Unix milliseconds, and ascend. Uses no DOM.
 
-import type { PastSpan } from "../../page/base/api.ts";
+import type { PastSpan } from "./past.ts";
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;

@@ -1,6 +1,6 @@
 // The forms that choose a palette and add a colour.
 
-import { colourName, fetchPastSpan, h, Refused, t } from "../../app.js";
+import { colourName, h, Refused, t } from "../../app.js";
 import { css } from "../../page/base/colours.ts";
 import type { PaletteEntry } from "../../protocol/api.gen.ts";
 import { boardChunks, rectChunks } from "../../protocol/grid.ts";
@@ -10,6 +10,7 @@ import { check, field, hint, question, section, select, stack, warning, type Chi
 import { closed, extended, PRESETS, replaced, usable, type Palette } from "./palettes.ts";
 import { spoiledTemplates } from "./spoiled-templates.ts";
 import { fileButton, upload } from "./upload.ts";
+import { fetchPastSpan } from "../history/past.ts";
 
 // The server's limits.
 const PALETTE_MAX = 256;

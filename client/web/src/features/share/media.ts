@@ -1,6 +1,6 @@
 // Makes the files that players share: a picture of a spot, and a film of how it was painted.
 
-import { fetchPastBoard, fetchPastSpan, h, Refused, t, url } from "../../app.js";
+import { h, Refused, t, url } from "../../app.js";
 import type { Scene, Size } from "../../engine/scene.ts";
 import { Snapshot, type BoardView } from "../../engine/snapshot.ts";
 import { word } from "../../page/base/colours.ts";
@@ -18,6 +18,7 @@ import { captionLines } from "./caption.ts";
 import { Gif, indexColours } from "./gif.ts";
 import { encodePNG } from "./png.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
+import { fetchPastBoard, fetchPastSpan } from "../history/past.ts";
 
 const PICTURE_PX = 1200;
 const CAPTION_PX = 64;

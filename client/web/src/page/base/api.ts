@@ -3,16 +3,8 @@
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
 import type { Config as ConfigAnswer } from "../../protocol/api.gen.ts";
 import type { ChunkRect } from "../../protocol/grid.ts";
-import { wordText, type Word } from "../../protocol/hash.ts";
-import { decodeBoard, type BoardBody } from "../../protocol/wire.ts";
 import { t } from "./i18n.ts";
 import { problemWords, type ProblemDocument } from "./words.ts";
-
-/** The times of the first and last placement, Unix milliseconds. */
-export interface PastSpan {
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
 
 /** An area of the board at a scale (page/board/past-view.ts). */
 export interface PastView {
@@ -20,9 +12,6 @@ export interface PastView {
   readonly shrink: number; // the side of a pixel in tiles
   readonly scope: ChunkRect; // the area, in chunks of the scaled-down board
 }
-
-/** Every board has this corner. */
-const FIRST_CORNER: PastView = { query: "rect=0,0,500,500", shrink: 1, scope: { col: 0, row: 0, cols: 10, rows: 10 } };
 
 /** Turns an error response into a message in the page's language. */
 export async function problem(r: Response): Promise<Refused> {
@@ -38,31 +27,10 @@ export async function problem(r: Response): Promise<Refused> {
 }
 
 /** Sends a request to a route below /api/v1. Throws Refused unless it succeeds. */
-async function request(path: string, init?: RequestInit): Promise<Response> {
+export async function request(path: string, init?: RequestInit): Promise<Response> {
   const r = await fetch(url(path), init);
   if (!r.ok) throw await problem(r);
   return r;
-}
-
-/** Fetches the times of the first and last placement. Both are 0 if there is none. */
-export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
-  const r = await request(`past/${wordText(epoch)}`);
-  const s = (await r.json()) as Record<string, unknown>;
-  return { firstMs: Number(s["first_ms"] ?? 0), lastMs: Number(s["last_ms"] ?? 0) };
-}
-
-/**
- * Fetches the board as it was at atMs, which must be a whole second. A rollback changes past boards, so the browser revalidates its copy.
- * The staff may ask for the complete board, with what was rolled back. A board that is not sent whole needs a view.
- */
-export async function fetchPastBoard(epoch: Word, atMs: number, complete = false, view?: PastView): Promise<BoardBody & Partial<PastView>> {
-  try {
-    const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}${view ? `&${view.query}` : ""}`, REVALIDATE);
-    return { ...decodeBoard(new Uint8Array(await r.arrayBuffer())), ...view };
-  } catch (err) {
-    if (!(err instanceof Refused) || err.code !== "bounds" || view === FIRST_CORNER) throw err;
-    return fetchPastBoard(epoch, atMs, complete, FIRST_CORNER); // the board has grown since then, and this tells its size
-  }
 }
 
 /** Fetches a picture of the board, revalidating any cached copy. */
