@@ -73,24 +73,20 @@ func TestStartupHintWorks(t *testing.T) {
 
 // Behind a proxy, the advice to listen on all interfaces would let people bypass that proxy.
 func TestStartupBehindAProxy(t *testing.T) {
-	const advice, warning = "Only this machine can reach it", "WARNING: --auth=open"
+	const advice = "Only this machine can reach it"
 	flags := []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0", "--store", "mem"}
 
 	local := startPlaced(t, flags...)
 	wantContains(t, local.stdout.String(), advice)
-	wantLacks(t, local.stderr.String(), warning)
 
 	proxied := startPlaced(t, append(flags, "--public-url", "http://board.localhost")...)
 	wantLacks(t, proxied.stdout.String(), advice)
-	wantContains(t, proxied.stderr.String(), warning)
 }
 
-// TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses and warns about --auth=open.
+// TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses. Its defaults need no warning.
 func TestServeOnAllInterfaces(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
-	if stderr := s.stderr.String(); !strings.Contains(stderr, "WARNING") || !strings.Contains(stderr, "--auth=open") {
-		t.Errorf("no warning: %q", stderr)
-	}
+	wantLacks(t, s.stderr.String(), "WARNING")
 	for _, url := range printedURL.FindAllString(s.stdout.String(), -1) {
 		if code := getStatus(url); code != http.StatusOK && !(url == s.admin && code == http.StatusUnauthorized) {
 			t.Errorf("%s was printed, but returns status %d", url, code)
