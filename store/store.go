@@ -140,9 +140,14 @@ const (
 	BucketCommits     = 4096      // the Cassandra store splits a journal into buckets of this many commits
 	OwnerAddressMax   = 128
 	SnapshotBytesMax  = 1 << 20
-	FormatVersion     = 2 // version of the storage format; a store with another one is refused
-	// FormatUpgraded takes the place of FormatVersion in a keyspace or directory once the board has data that 0.2.0 would misread.
-	// It is the same format, so Meta never reports it.
+)
+
+// The layout number describes a store's keys and tables. It is not the board's format, which package migrate keeps.
+const (
+	// FormatVersion is the layout number. A store with another one is refused.
+	FormatVersion = 2
+	// FormatUpgraded takes the place of FormatVersion on the disk, once the board is migrated. It stands for the same
+	// layout, so Meta never reports it. It only locks out the releases that do not check the board's format.
 	FormatUpgraded = 100 + FormatVersion
 )
 
