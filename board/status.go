@@ -13,6 +13,7 @@ type Status struct {
 	Epoch           string           `json:"epoch"`            // hexadecimal
 	Incarnation     string           `json:"incarnation"`
 	Store           string           `json:"store"`
+	Replicas        int              `json:"replicas,omitempty"` // of the keyspace; 0 unless the store is Cassandra
 	Readiness       Readiness        `json:"readiness"`
 	Sessions        int              `json:"sessions"`
 	Online          int              `json:"online"`             // people, however many sessions each has

@@ -5103,6 +5103,7 @@ components:
         epoch: {type: string}
         incarnation: {type: string}
         store: {type: string}
+        replicas: {type: integer, description: The replication factor of the keyspace. Missing unless the store is Cassandra.}
         readiness: {$ref: "#/components/schemas/Readiness"}
         sessions: {$ref: "#/components/schemas/Count"}
         online: {$ref: "#/components/schemas/Count"}

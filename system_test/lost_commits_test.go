@@ -89,9 +89,10 @@ func TestReviveAfterLostCommits(t *testing.T) {
 	for x := range 4 {
 		placeUntil(t, ann, board.Point{X: x}, 5, board.CodeOK)
 	}
-	if first.warnsOf(lossWarning) || first.warnsOf("commitlog_sync") || first.warnsOf("replicas") {
+	if first.warnsOf(lossWarning) || first.warnsOf("commitlog_sync") || first.warnsOf("few replicas") {
 		t.Error("the status warns about a healthy Cassandra")
 	}
+	eventually(t, waitTimeout, "the status to show one replica", func() bool { return first.status().Replicas == 1 })
 
 	t.Log("the commits are missing until a repair, and the region recovers by itself")
 	c.setFirstBlockHead(2)

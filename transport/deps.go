@@ -128,6 +128,8 @@ type Deps struct {
 	LocalFaults func() []board.Fault
 	// OtherFaults returns the local faults of the other nodes.
 	OtherFaults func() []board.Fault
+	// Replicas returns how many replicas Cassandra keeps of the board, or 0 if that is unknown.
+	Replicas func() int
 	// Backup returns the state of the board's continuous backup, or nil if it has none.
 	Backup func() *board.BackupStatus
 	// ParsePalette reads the colours in a file that a host has sent. Without it, such files are refused.

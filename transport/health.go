@@ -67,6 +67,9 @@ func (s *Server) status(ctx context.Context) board.Status {
 	for _, fault := range s.cluster(ctx).Faults {
 		status.Warnings = append(status.Warnings, fault.String())
 	}
+	if s.deps.Replicas != nil {
+		status.Replicas = s.deps.Replicas()
+	}
 	if s.deps.Backup != nil {
 		status.Backup = s.deps.Backup()
 	}

@@ -4,6 +4,7 @@ package cassandra
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -63,7 +64,8 @@ func TestReplicaCheck(t *testing.T) {
 	}
 	ring := newFakeRing(t)
 	cfg := ring.introduce(t, ring.listen(t, 1), ring.listen(t, 2), ring.listen(t, 3))
-	check := mustOpen(t, cfg).ReplicaCheck()
+	st := mustOpen(t, cfg)
+	check := st.ReplicaCheck()
 	setReplicas := func(n string) {
 		replication := "{'class': 'SimpleStrategy', 'replication_factor': " + n + "}"
 		mustExec(t, ring.admin, "ALTER KEYSPACE "+cfg.Keyspace+" WITH replication = "+replication)
@@ -75,6 +77,9 @@ func TestReplicaCheck(t *testing.T) {
 		warns := err != nil && strings.Contains(err.Error(), "Raise the replication factor")
 		if warns != (n != "3") || err != nil && !warns {
 			t.Errorf("%s replicas on three nodes: got %v", n, err)
+		}
+		if got := strconv.Itoa(st.Replicas()); got != n {
+			t.Errorf("the store reports %s replicas, want %s", got, n)
 		}
 	}
 }

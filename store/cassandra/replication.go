@@ -154,12 +154,11 @@ func (s *Store) ReplicaCheck() worker.Worker {
 	}
 }
 
+// Replicas returns the keyspace's replication factor in the local data centre. It is 0 until ReplicaCheck has read it.
+func (s *Store) Replicas() int { return int(s.replicas.Load()) }
+
 func (s *Store) checkReplicas(ctx context.Context) error {
 	dc := localDataCentre{name: s.dataCentre, nodes: len(s.session.hosts.all())}
-	want := min(replicationDefault, dc.nodes)
-	if want <= 1 {
-		return nil
-	}
 	var replication map[string]string
 	if err := s.session.querySystemTable(ctx, replicationRead, s.keyspace).Scan(&replication); err != nil {
 		return fmt.Errorf("read the replication of keyspace %s: %w", s.keyspace, oneLineError{err})
@@ -168,7 +167,8 @@ func (s *Store) checkReplicas(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the keyspace %s %w", s.keyspace, err)
 	}
-	if copies < want {
+	s.replicas.Store(int32(copies))
+	if copies < min(replicationDefault, dc.nodes) {
 		return fmt.Errorf("the ring has %d nodes, but the keyspace %s has too few replicas: %d. "+
 			`Stop placed before you add replicas, and follow "Raise the replication factor" `+
 			"in docs/cassandra-maintenance.md", dc.nodes, s.keyspace, copies)

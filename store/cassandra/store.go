@@ -28,7 +28,8 @@ type Store struct {
 	scanLimit    semaphore
 	otherLimit   semaphore
 
-	health health
+	health   health
+	replicas atomic.Int32 // see Replicas
 
 	prober  *hostProber
 	probeID uint64 // random; keeps this store's probes apart from those of other nodes

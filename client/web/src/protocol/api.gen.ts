@@ -1306,6 +1306,8 @@ export type Status = {
     readonly epoch: string;
     readonly incarnation: string;
     readonly store: string;
+    /** @description The replication factor of the keyspace. Missing unless the store is Cassandra. */
+    readonly replicas?: number;
     readonly readiness: Readiness;
     readonly sessions: Count;
     readonly online: Count;

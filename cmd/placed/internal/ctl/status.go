@@ -34,8 +34,12 @@ func (statusCommand) Run(ctx context.Context, root *Command, s *terminal.Streams
 			if st.Commit != "" {
 				fmt.Fprintf(w, "commit\t%s\n", st.Commit)
 			}
-			fmt.Fprintf(w, "store\t%s\nepoch\t%s\nsessions\t%d\npeople\t%d\nwatchers\t%d\nsettings\tversion %d, %s\n",
-				st.Store, st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
+			fmt.Fprintf(w, "store\t%s\n", st.Store)
+			if st.Replicas > 0 {
+				fmt.Fprintf(w, "replicas\t%d\n", st.Replicas)
+			}
+			fmt.Fprintf(w, "epoch\t%s\nsessions\t%d\npeople\t%d\nwatchers\t%d\nsettings\tversion %d, %s\n",
+				st.Epoch, st.Sessions, st.Online, st.Watchers, st.SettingsVersion, settingsState)
 			fmt.Fprintf(w, "pending placements\t%d\nregions\t%d\nblocks\t%d\nuser actors\t%d\n", st.OpenCharges, st.Regions, st.Blocks, st.Users)
 			if st.Access.Players != "" {
 				fmt.Fprintf(w, "access\t%v\n", st.Access)

@@ -14,6 +14,7 @@ type checkedKeyspace interface {
 	CheckDurability(context.Context) error
 	DurabilityCheck() worker.Worker
 	ReplicaCheck() worker.Worker
+	Replicas() int
 	AuthReplicaCheck() worker.Worker
 }
 
@@ -43,6 +44,14 @@ func (n *Node) startCassandraChecks() {
 	n.services.Workers.StartAll(
 		durability, keyspace.ReplicaCheck(), keyspace.AuthReplicaCheck(), n.system.Operator.LostCommitCheck(),
 	)
+}
+
+// replicas returns how many replicas Cassandra keeps of the board, or 0 for another store.
+func (n *Node) replicas() int {
+	if keyspace, onCassandra := n.store.(checkedKeyspace); onCassandra {
+		return keyspace.Replicas()
+	}
+	return 0
 }
 
 // asAcceptedRisk turns the failure of a check into a plain warning. A failing worker would raise an alert for ever.
