@@ -143,7 +143,7 @@ func (u *Upgrade) Worker(runsSteps func() bool) worker.Worker {
 }
 
 func (u *Upgrade) round(ctx context.Context, runsSteps bool) error {
-	if u.record.format == Newest() {
+	if u.Report().Level == Newest() { // the record may be further, after a round that has failed
 		return nil
 	}
 	older, err := u.finder.olderThan(ctx, Newest())

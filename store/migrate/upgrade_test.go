@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -216,6 +217,35 @@ func TestNewFormatWaitsWhileTheRosterIsUnreadable(t *testing.T) {
 		time.Sleep(goneAfter / 2) // the other nodes may still be reconnecting
 		wantWaiting(t, u, "for a minute")
 		time.Sleep(goneAfter)
+		wantWaiting(t, u, "")
+	})
+}
+
+// flakyLayout is a store that cannot write its layout number while err is set.
+type flakyLayout struct {
+	store.Store
+	err atomic.Pointer[error]
+}
+
+func (s *flakyLayout) ExcludeOldReleases(context.Context) error {
+	if err := s.err.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// A node that has read the new format in a round that failed must not refuse that format's changes for ever.
+func TestNodeAdoptsTheNewFormatAfterAnError(t *testing.T) {
+	addStep(t)
+	synctest.Test(t, func(t *testing.T) {
+		o, data := &others{}, mem.NewData()
+		flaky := &flakyLayout{Store: fillOldBoard(t, mem.NewShared(data))}
+		u := o.serve(t, flaky, true)
+		flaky.err.Store(&store.ErrBusy)
+		o.serve(t, mem.NewShared(data), true)
+		time.Sleep(time.Hour)
+		flaky.err.Store(nil)
+		time.Sleep(time.Hour)
 		wantWaiting(t, u, "")
 	})
 }
