@@ -83,8 +83,6 @@ type Reversed struct {
 type ModeratorUndo struct {
 	User    UserID `json:"user"`
 	SinceMs int64  `json:"since_ms"`
-	// GroupsWaiting counts the decisions about groups that stay, because their undo waits until an upgrade is finished.
-	GroupsWaiting int `json:"groups_waiting,omitempty"`
 	Reversed
 	Preview
 }

@@ -248,7 +248,6 @@ func TestNewUsersClaimReadsOnlyTheName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		st := mem.New()
 		s, c := openWith(t, Config{Store: st, SignIn: "open"}), visitor(1, "Ann")
-		claim(t, s, visitor(2, "Bob"), nil) // a board's first name also raises its level
 		var reads atomic.Int64
 		st.SetScript(func(call mem.Call) mem.Outcome {
 			if call.Op == mem.OpRow {

@@ -58,9 +58,6 @@ func prepareEvent(s *site) *host {
 		h.group = group.ID
 		return err
 	})
-	if s.restartsAllNodes() {
-		h.raiseLevel()
-	}
 	hooks := client.Hooks{OnSection: func(client.FrameInfo, *wire.Section) { h.strangerAt.Store(time.Now().UnixMilli()) }}
 	for _, n := range s.cluster.nodes {
 		n.connectAsGiven(client.Options{Whole: true, Hooks: hooks})
@@ -78,17 +75,6 @@ func prepareEvent(s *site) *host {
 		},
 	})
 	return h
-}
-
-// raiseLevel makes the board private and public again, so that the host can later make it private at once. The first
-// use of a private board raises the board's level, and a node that starts alone refuses that for 10 s.
-func (h *host) raiseLevel() {
-	h.setPrivate(true)
-	h.setPrivate(false)
-	version := h.witness.settings().Version
-	for _, n := range h.cluster.nodes {
-		eventually(h.t, waitTimeout, "the node to get the settings", func() bool { return n.status().SettingsVersion == version })
-	}
 }
 
 // insist repeats a request until it succeeds, as a person would.

@@ -122,6 +122,6 @@ func TestSavedTurnsAfterRestoreAndReset(t *testing.T) {
 	n.wantTurns(token, 1)
 	var report board.ClusterReport
 	if n.ctl(&report, "cluster", "status"); report.Upgrade.Level == 0 || n.settings().SavedTurns != 6 {
-		t.Errorf("after the reset, the board has level %d and the settings %+v", report.Upgrade.Level, n.settings())
+		t.Errorf("after the reset, the board has format %d and the settings %+v", report.Upgrade.Level, n.settings())
 	}
 }

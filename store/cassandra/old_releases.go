@@ -12,7 +12,7 @@ func knownFormat(format int) bool {
 }
 
 // ExcludeOldReleases keeps release 0.2.0 of placed away from a board with data that 0.2.0 would misread. It changes
-// the board's format number to store.FormatUpgraded, which 0.2.0 does not know. A node of 0.2.0 then fails to start.
+// the keyspace's layout number to store.FormatUpgraded, which 0.2.0 does not know. A node of 0.2.0 then fails to start.
 // A running node of 0.2.0 refuses placements after its next health check. The call can be repeated after any error.
 func (s *Store) ExcludeOldReleases(ctx context.Context) error {
 	// Read first, because each node calls this when it starts. The conditional writes of nodes that start together

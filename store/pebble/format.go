@@ -125,7 +125,7 @@ func readFormat(f vfs.FS, dir string) (found format, _ error) {
 	return found, nil
 }
 
-// ExcludeOldReleases changes the directory's format number, so that 0.2.0 refuses it. After any error it can be called again.
+// ExcludeOldReleases changes the directory's layout number, so that 0.2.0 refuses it. After any error it can be called again.
 func (s *Store) ExcludeOldReleases(ctx context.Context) error {
 	if err := s.begin(ctx); err != nil {
 		return err

@@ -1,4 +1,4 @@
-// Histories whose pages are empty because of rollbacks, nodes that are busy, and features that wait for an upgrade.
+// Histories whose pages are empty because of rollbacks, nodes that are busy, and changes that wait for an upgrade.
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
@@ -33,7 +33,7 @@ test("a history gives up on a node that stays busy", async (t) => {
   await assert.rejects(fetchUserHistory("ann", ""), { code: "busy" });
 });
 
-test("a feature that waits for an upgrade is not explained as another refusal", async () => {
+test("a change that waits for an upgrade is not explained as another refusal", async () => {
   const refusal = (upgrading?: boolean) => problem(Response.json({ code: "refused", title: "Wait.", upgrading }, { status: 409 }));
   assert.equal((await refusal(true)).code, "upgrading");
   assert.equal((await refusal()).code, "refused");

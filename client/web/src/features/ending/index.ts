@@ -32,7 +32,7 @@ export class Ending {
   readonly #timer = setInterval(() => void this.#tick(), TICK_MS);
   #outcome: Outcome | null = null;
   #finale: Finale | null = null;
-  #event: number | undefined; // its number, once the node has answered; 0 if that is too old to tell
+  #event: number | undefined; // its number, once the node has answered
   #hash: number | null = null; // of the board, at the last tick
   #imagesAreOld = false;
   #asking = false;
@@ -99,7 +99,7 @@ export class Ending {
   async #findAtlas(): Promise<void> {
     const span = await this.#sources.span().catch(() => null);
     if (span === null) return;
-    this.#event = span.event ?? 0;
+    this.#event = span.event;
     this.#linkAtlas();
   }
 

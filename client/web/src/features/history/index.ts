@@ -110,7 +110,7 @@ export class History {
     if (epoch === null || this.#isOpen) return;
     try {
       const late = new Promise<number[]>((resolve) => setTimeout(resolve, PACE_WAIT_MS, []));
-      const paced = Promise.race([fetchPacedTimes(epoch).catch(() => []), late]); // the node may be busy, or too old
+      const paced = Promise.race([fetchPacedTimes(epoch).catch(() => []), late]); // the node may be busy
       const [span, pacedMs] = await Promise.all([fetchPastSpan(epoch), paced]);
       if (span.lastMs === 0) return this.#ui.toast(t("history.none"));
       if (this.#isOpen) return;
