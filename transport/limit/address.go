@@ -46,12 +46,13 @@ func isPrivate(addr netip.Addr) bool {
 }
 
 // siteOf returns the addresses that one person may control, and that so share their tiles and sign-ins.
-// On a party's Wi-Fi, all devices are in one /64, so each address stands for itself.
-func (l *Clients) siteOf(addr netip.Addr) netip.Prefix {
-	if l.cfg.Party {
-		return prefixOf(addr, 32, 128)
+// On a party's Wi-Fi, all devices are in one /64, so each address stands for itself. Guests who come through a tunnel
+// are not on that Wi-Fi.
+func (l *Clients) siteOf(client *Conn) netip.Prefix {
+	if l.cfg.Party && client.proxy == nil {
+		return prefixOf(client.Addr, 32, 128)
 	}
-	return prefixOf(addr, siteBits4, siteBits6)
+	return prefixOf(client.Addr, siteBits4, siteBits6)
 }
 
 // Prefix returns the addresses that count as the client's own: one for IPv4, and a /64 for IPv6.

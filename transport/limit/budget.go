@@ -67,7 +67,7 @@ func (b *Budgets) Of(client *Conn) player.Budget {
 	if client.Unlimited || mayBeEverybody {
 		return nil
 	}
-	return &addressBudget{budgets: b, key: b.clients.siteOf(client.Addr)}
+	return &addressBudget{budgets: b, key: b.clients.siteOf(client)}
 }
 
 // Warning returns PlayersAdvice if players have recently had to wait, and nobody has raised their number since.

@@ -23,9 +23,9 @@ func budgetsOf(cfg Config) *Budgets {
 	return NewBudgets(clientsOf(cfg), func() board.Access { return board.Access{Players: board.AudienceAnybody} })
 }
 
-// tilesOf returns how many of 100 tiles a direct client may place.
-func tilesOf(budgets *Budgets, addr netip.Addr) (tiles int) {
-	budget := budgets.Of(&Conn{Addr: addr})
+// tilesOf returns how many of 100 tiles a client may place.
+func tilesOf(budgets *Budgets, client *Conn) (tiles int) {
+	budget := budgets.Of(client)
 	if budget == nil {
 		return 100
 	}
@@ -56,10 +56,24 @@ func TestBudgetsOfDirectClients(t *testing.T) {
 		{"100.64.0.1", 100, 4},
 		{"fd00::1", 100, 4},
 	} {
-		addr := netip.MustParseAddr(c.addr)
-		if onServer, atParty := tilesOf(server, addr), tilesOf(party, addr); onServer != c.server || atParty != c.party {
-			t.Errorf("%s places %d tiles, and %d at a party; want %d and %d", addr, onServer, atParty, c.server, c.party)
+		client := &Conn{Addr: netip.MustParseAddr(c.addr)}
+		onServer, atParty := tilesOf(server, client), tilesOf(party, client)
+		if onServer != c.server || atParty != c.party {
+			t.Errorf("%s places %d tiles, and %d at a party; want %d and %d",
+				c.addr, onServer, atParty, c.server, c.party)
 		}
+	}
+}
+
+// A guest on the internet has a whole network of IPv6 addresses.
+func TestPartysTunnelCountsANetworkOnce(t *testing.T) {
+	party := budgetsOf(Config{Party: true})
+	tiles := 0
+	for _, addr := range []string{"2001:db8::1", "2001:db8::2", "2001:db8:0:ff::1"} {
+		tiles += tilesOf(party, &Conn{Addr: netip.MustParseAddr(addr), proxy: &Conn{}, forwarded: forwardedUsed})
+	}
+	if tiles != 4 {
+		t.Errorf("%d tiles, want 4", tiles)
 	}
 }
 
@@ -149,7 +163,7 @@ func TestAddressLeavesSignInsForItsNeighbours(t *testing.T) {
 	} {
 		admitted := 0
 		for range 20 {
-			if _, ok := clients.takeSignIn(netip.MustParseAddr(c.addr), now); ok {
+			if _, ok := clients.takeSignIn(&Conn{Addr: netip.MustParseAddr(c.addr)}, now); ok {
 				admitted++
 			}
 		}

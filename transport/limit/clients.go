@@ -168,7 +168,7 @@ func (l *Clients) TakeSignIn(r *http.Request) error {
 	if client.Unlimited {
 		return nil
 	}
-	wait, ok := l.takeSignIn(client.Addr, time.Now())
+	wait, ok := l.takeSignIn(client, time.Now())
 	if ok {
 		return nil
 	}
@@ -202,18 +202,18 @@ func (l *Clients) takeRequests(addr netip.Addr, now time.Time, cost int) (time.D
 const addressesPerNetwork = 2
 
 // takeSignIn takes one identity from the quotas of an address and of its network.
-func (l *Clients) takeSignIn(addr netip.Addr, now time.Time) (time.Duration, bool) {
+func (l *Clients) takeSignIn(client *Conn, now time.Time) (time.Duration, bool) {
 	perHour := l.signInsPerHour()
-	site := l.siteOf(addr)
+	site := l.siteOf(client)
 	wait, ok := l.signIns.take(site, now, 1, perHour)
 	if ok {
-		wait, ok = l.networks.take(prefixOf(addr, networkBits4, networkBits6), now, 1, addressesPerNetwork*perHour)
+		wait, ok = l.networks.take(client.Network(), now, 1, addressesPerNetwork*perHour)
 		if !ok {
 			l.signIns.take(site, now, -1, perHour)
 		}
 	}
 	if !ok {
-		l.refusalLog.record(SignIns, perHour, addr)
+		l.refusalLog.record(SignIns, perHour, client.Addr)
 	}
 	return wait, ok
 }
