@@ -48,9 +48,7 @@ func (t *reservations) reserve(m user.PlaceTile) user.PlaceTile {
 	m.Facts.AddressWaitMs = waitMs
 	m.Budget = nil
 	m.OnTurn = func(turn uint64, previousMs int64) {
-		if turn != 0 { // zeros also come for a retry
-			t.begin(id, turn, nonce)
-		}
+		t.begin(id, turn, nonce)
 		if onTurn != nil {
 			onTurn(turn, previousMs)
 		}
@@ -67,6 +65,9 @@ func (t *reservations) reserve(m user.PlaceTile) user.PlaceTile {
 
 // begin notes that the user actor has taken a request as a new placement. It may be called again for that placement.
 func (t *reservations) begin(id wire.SessionID, turn, nonce uint64) {
+	if turn == 0 { // a node reports this for every request that it forwards, even for a retry
+		return
+	}
 	t.update(id, func(open []reservation) []reservation {
 		if i := slices.IndexFunc(open, func(r reservation) bool { return r.matches(turn, nonce) }); i >= 0 {
 			open[i].begun = true

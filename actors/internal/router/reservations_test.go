@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/user"
@@ -36,6 +37,26 @@ type timerEnv struct {
 
 func (e *timerEnv) After(_ time.Duration, fire func()) { e.timers = append(e.timers, fire) }
 
+// routerWithRequest returns a router that has reserved a tile for a request with the nonce 7.
+func routerWithRequest(env node.Environment, budget player.Budget) (*Router, user.PlaceTile) {
+	r := New(&node.State{
+		Env: env, Self: coretest.NodeA, Clock: node.NewGuardedClock(stillClock{}),
+		Metrics: node.NewMetrics(prometheus.NewRegistry()),
+	})
+	place := user.PlaceTile{Request: board.PlaceRequest{Nonce: 7}, ReplyTo: r.addWaiter(waiter{}), Budget: budget}
+	return r, r.reserved.reserve(place)
+}
+
+func TestForwardedRetrySpendsNoTile(t *testing.T) {
+	budget := &recordingBudget{}
+	r, sent := routerWithRequest(&timerEnv{}, budget)
+	r.Receive(envelope.TurnBegun{To: sent.ReplyTo.Session, Nonce: 7})
+	r.Answer(sent.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 1, Nonce: 7})
+	if !slices.Equal(budget.spent, []bool{false}) {
+		t.Errorf("the reservations have spent %v, want nothing", budget.spent)
+	}
+}
+
 // A script that hangs up must not save a tile. Nor may it spend its neighbours' tiles on refused requests.
 func TestHangingUpSpendsOnlyPlacedTiles(t *testing.T) {
 	for _, c := range []struct {
@@ -51,18 +72,12 @@ func TestHangingUpSpendsOnlyPlacedTiles(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			env, budget := &timerEnv{}, &recordingBudget{waitMs: c.waitMs}
-			r := New(&node.State{
-				Env: env, Self: coretest.NodeA, Clock: node.NewGuardedClock(stillClock{}),
-				Metrics: node.NewMetrics(prometheus.NewRegistry()),
-			})
-			to := r.addWaiter(waiter{})
-			request := board.PlaceRequest{Nonce: 7}
-			sent := r.reserved.reserve(user.PlaceTile{Request: request, ReplyTo: to, Budget: budget})
-			r.removeWaiter(to)
+			r, sent := routerWithRequest(env, budget)
+			r.removeWaiter(sent.ReplyTo)
 
 			if c.answer != nil {
 				sent.OnTurn(1, 0) // even a placement that has begun may be refused
-				r.Answer(to, *c.answer)
+				r.Answer(sent.ReplyTo, *c.answer)
 			}
 			for _, fire := range env.timers {
 				fire()
