@@ -153,7 +153,7 @@ const author = "revive"
 
 // commit makes one version of a partition.
 func (r *reviver) commit(ctx context.Context, p store.Partition, version uint64, state []byte, rows []store.Row) error {
-	owner := store.Owner{Address: author, SettingsVersion: 1}
+	owner := store.Owner{Address: author, SettingsVersion: max(r.settingsVersion, 1)} // a repeated run needs it
 	head := store.Head{Version: version, Attempt: max(rand.Uint64(), 1), Owner: owner, State: state}
 	result, err := r.store.Commit(ctx, &store.Commit{Partition: p, Head: head, Rows: rows})
 	if err == nil && !result.Applied {
