@@ -48,7 +48,7 @@ function checklist(desk: Desk, atlas: URL): Child[] {
     h("h2", {}, t("desk.afterTitle")),
     h("ol", { class: "desk-list" },
       item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(atlas.href), download("film"))),
-      item(`2. ${t("desk.afterBackup")}`, [t("desk.afterBackupHint")], download("backup")),
+      item(`2. ${t("desk.afterBackup")}`, [t("desk.backupNote")], download("backup")),
       item(`3. ${t("desk.nextEvent")}`, [t("desk.afterNextHint")], desk.button(`${t("desk.afterNext")}…`, startNext))),
   ];
 }

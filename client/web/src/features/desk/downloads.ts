@@ -15,7 +15,12 @@ type Kind = "picture" | "film" | "table" | "backup";
 
 export function downloads(desk: Desk): Child[] {
   const button = (kind: Kind) => downloadButton(desk, kind);
-  return [row(button("picture"), button("film")), row(button("table"), button("backup")), hint(t("desk.filmNote"))];
+  return [
+    row(button("picture"), button("film")),
+    row(button("table"), button("backup")),
+    hint(t("desk.filmNote")),
+    hint(t("desk.backupNote")),
+  ];
 }
 
 /** The file is saved only when all of it has arrived, so a broken backup never looks like a good one. */
