@@ -19,7 +19,7 @@ const (
 	serialConsistencyRead = "SELECT serial_consistency FROM KEYSPACE.board WHERE id = ?"
 	// serialConsistencyWrite also has a condition on the format. Without it, the write could create a missing row.
 	serialConsistencyWrite = "UPDATE KEYSPACE.board SET serial_consistency = ? " +
-		"WHERE id = ? IF format = ? AND serial_consistency = null"
+		"WHERE id = ? IF format != null AND serial_consistency = null"
 )
 
 // Meta implements store.Store. The error wraps store.ErrFormat if the board has an unknown format, and

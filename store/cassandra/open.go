@@ -142,12 +142,9 @@ func (s *Store) checkSerial(ctx context.Context) error {
 
 // setSerialIfEmpty stores this node's serial consistency in a board that has none. If another node was faster,
 // it returns that node's value. Otherwise it returns nil.
-//
-// The write expects store.FormatVersion. Only ExcludeOldReleases changes that format, and a node that calls it has
-// already stored its serial consistency in Open.
 func (s *Store) setSerialIfEmpty(ctx context.Context) (existing *string, err error) {
 	err = s.request(ctx, requestKind{op: opMeta}, "note the board's serial consistency", func() error {
-		query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID, store.FormatVersion)
+		query := s.query(ctx, serialConsistencyWrite, s.serial.String(), boardID)
 		var ignoredFormat int // the answer to a refused write has both columns of the condition
 		_, err := query.ScanCAS(&ignoredFormat, &existing)
 		return err
