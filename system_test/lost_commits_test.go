@@ -85,7 +85,7 @@ func TestReviveAfterLostCommits(t *testing.T) {
 	c := startCluster(t, setup{nodes: 2, flags: []string{"--width", "200", "--height", "100", "--cooldown", "0s"}})
 	first, second := c.nodes[0], c.nodes[1]
 	viewer := second.connect(client.Options{Whole: true, Mirror: true})
-	ann := first.connect(client.Options{Name: "ann"})
+	ann := first.connect(client.Options{Name: "ann", Whole: true, Mirror: true})
 	for x := range 4 {
 		placeUntil(t, ann, board.Point{X: x}, 5, board.CodeOK)
 	}
@@ -145,6 +145,7 @@ func TestReviveAfterLostCommits(t *testing.T) {
 	first.start()
 	second.start()
 	c.awaitMembers(first, 2)
+	wantMirror(t, ann, first) // a placement for the old epoch would fail
 	placeUntil(t, ann, board.Point{X: 20}, 8, board.CodeOK)
 	wantMirror(t, viewer, first)
 	wantMirror(t, viewer, second)

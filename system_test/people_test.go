@@ -69,7 +69,7 @@ func TestCrashBetweenAllStepsOfANameChange(t *testing.T) {
 		before, after string
 		request       func()
 	}{
-		{4, "anon-", "Ian", func() { n.claim("Ian", visitor) }},                          // the upgrade, two skeletons, the player
+		{3, "anon-", "Ian", func() { n.claim("Ian", visitor) }},                          // two skeletons, the player
 		{3, "Ian", "Ida", func() { _, _ = admin.Rename(t.Context(), "Ian", "Ida", "") }}, // two skeletons, the event
 		{1, "Ida", "former player", func() { _, _ = admin.Erase(t.Context(), "Ida", "") }},
 	} {

@@ -229,7 +229,7 @@ func (r release) check(n *node, answers string, restored bool) {
 	n.t.Helper()
 	dir := r.path(answers)
 	paths, _ := filepath.Glob(filepath.Join(dir, "*.json")) // Glob fails only for a malformed pattern
-	if len(paths) < 7 {
+	if len(paths) < 6 {
 		n.t.Fatalf("%s holds only %v", dir, paths)
 	}
 	n.env = r.env

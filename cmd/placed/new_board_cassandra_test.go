@@ -23,7 +23,10 @@ func TestNoNewBoardInALostKeyspace(t *testing.T) {
 
 	lost := slices.Concat(flags, newKeyspace(t))
 	r := tryToServe(t, lost...)
-	wantExit(t, r, 2, "placed restore", "--cassandra-keyspace")
+	if r.code != 2 {
+		t.Errorf("got %+v, want the exit code 2", r)
+	}
+	wantContains(t, r.stderr, "placed restore", "--cassandra-keyspace")
 	mustRun(t, suggestedRestore(r.stderr)...)
 	restored := serve(t, lost...)
 	wantSignedIn(t, restored, ann)
