@@ -134,13 +134,9 @@ func TestLocalProxyWarning(t *testing.T) {
 		visit  func(h *harness)
 		warns  bool
 	}{
-		"a proxy that only passes bytes on":  {nil, func(h *harness) { h.do("GET", "http://"+testproxy.New(h.t, h.Addr().String()).Addr()+"/", "") }, true},
-		"the same, for a host with a name":   {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
-		"a proxy that only sends the scheme": {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
-		"a local proxy that names its client, beside a trusted one": {
-			func(cfg *Config) { cfg.TrustedProxies = prefixes("10.0.0.1/32") },
-			func(h *harness) { h.do("GET", "/", "", "X-Forwarded-For: 192.0.2.1") }, false,
-		},
+		"a proxy that only passes bytes on":     {nil, func(h *harness) { h.do("GET", "http://"+testproxy.New(h.t, h.Addr().String()).Addr()+"/", "") }, true},
+		"the same, for a host with a name":      {nil, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
+		"a proxy that only sends the scheme":    {nil, func(h *harness) { h.do("GET", "/", "", "X-Forwarded-Proto: https") }, true},
 		"a trusted proxy behind such a one":     {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org", "X-Forwarded-For: 127.0.0.1") }, true},
 		"a trusted proxy that sends no headers": {trusted, func(h *harness) { h.do("GET", "/", "", "Host: board.example.org") }, true},
 		"more pages than a person has open":     {nil, func(h *harness) { h.openPages(limit.LocalPagesMax + 1) }, true},
@@ -255,7 +251,12 @@ func TestForwardedWarning(t *testing.T) {
 	for range 3 {
 		local.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
 	}
-	if warnings := local.clients.Warnings(); len(warnings) > 0 {
-		t.Errorf("a local proxy causes the warnings %q", warnings)
+	if warnings := local.clients.Warnings(); len(warnings) != 1 || !strings.Contains(warnings[0], "moderators") {
+		t.Errorf("a local proxy causes the warnings %q, want only the one about moderators", warnings)
+	}
+	trusted := start(t, func(cfg *Config) { cfg.TrustedProxies = prefixes("127.0.0.1/32") })
+	trusted.do("GET", "/api/v1/config", "", "X-Forwarded-For: 10.0.0.1")
+	if warnings := trusted.clients.Warnings(); len(warnings) > 0 {
+		t.Errorf("a trusted proxy causes the warnings %q", warnings)
 	}
 }

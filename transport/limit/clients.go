@@ -51,6 +51,7 @@ type Clients struct {
 	forwardOnce       sync.Once   // the warning about X-Forwarded-For from a limited address
 	proxyHidesClients atomic.Bool // a proxy on this machine hides its clients' addresses
 
+	localProxyMs      atomic.Int64 // when an untrusted proxy on loopback last named a client
 	untrustedHeaderMs atomic.Int64 // when a limited address last sent an ignored X-Forwarded-For
 	directMs          atomic.Int64 // when a public address last sent a request without one
 

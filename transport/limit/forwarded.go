@@ -94,6 +94,8 @@ func (l *Clients) detectProxy(r *http.Request, client *Conn) {
 	case cdn != "":
 		l.lastCDN.Store(&cdnVisit{cdn, time.Now()})
 		l.cdnOnce.Do(func() { l.log.Warn(cdnAdvice(cdn)) })
+	case client.proxy != nil && !client.trusted:
+		l.localProxyMs.Store(time.Now().UnixMilli())
 	case client.Unlimited:
 		if l.proxyHidesClients.Load() {
 			return // already warned
@@ -125,6 +127,10 @@ func (l *Clients) suspectsProxy() bool {
 	sinceMs := time.Now().Add(-warningTTL).UnixMilli()
 	return l.untrustedHeaderMs.Load() > sinceMs && l.directMs.Load() <= sinceMs
 }
+
+// localProxyAdvice is the warning about a proxy on loopback whose header counts only for the limits.
+const localProxyAdvice = "moderators see everybody who comes through the proxy on this machine in one network. " +
+	"To tell the networks apart, start placed with --trusted-proxies and the proxy's address"
 
 // noLimitsAdvice is the warning about a proxy that hides its clients' addresses.
 const noLimitsAdvice = "no limits apply to people who come through a proxy on this machine, " +

@@ -96,6 +96,9 @@ func (l *Clients) Warnings() []string {
 	if l.proxyHidesClients.Load() {
 		warnings = append(warnings, noLimitsAdvice)
 	}
+	if time.Since(time.UnixMilli(l.localProxyMs.Load())) < warningTTL {
+		warnings = append(warnings, localProxyAdvice)
+	}
 	if visit := l.lastCDN.Load(); visit != nil && time.Since(visit.at) < warningTTL {
 		warnings = append(warnings, cdnAdvice(visit.name))
 	} else if l.suspectsProxy() {
