@@ -14,7 +14,8 @@ func TestCachesAnswerEachOrigin(t *testing.T) {
 	t.Parallel()
 	const first, second = "https://first.example", "https://second.example:8443"
 	for _, others := range []string{"", "*"} {
-		n := startNode(t, "--trusted-proxies=127.0.0.1/32", "--allowed-origins="+first+","+others+","+second)
+		origins := strings.ReplaceAll(first+","+others+","+second, ",,", ",")
+		n := startNode(t, "--trusted-proxies=127.0.0.1/32", "--allowed-origins="+origins)
 		for name, c := range map[string]*cache{"nginx": startNginxCache(t, n, patientNginx), "Varnish": startVarnish(t, n, patientVarnish)} {
 			check := func(a *httpResult, status int, origin, want string) {
 				t.Helper()
