@@ -47,13 +47,17 @@ func routerWithRequest(env node.Environment, budget player.Budget) (*Router, use
 	return r, r.reserved.reserve(place)
 }
 
-func TestForwardedRetrySpendsNoTile(t *testing.T) {
-	budget := &recordingBudget{}
-	r, sent := routerWithRequest(&timerEnv{}, budget)
-	r.Receive(envelope.TurnBegun{To: sent.ReplyTo.Session, Nonce: 7})
-	r.Answer(sent.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 1, Nonce: 7})
-	if !slices.Equal(budget.spent, []bool{false}) {
-		t.Errorf("the reservations have spent %v, want nothing", budget.spent)
+// Another node reports the turn of a new placement, and turn 0 for a retry that it forwards. The report must count even
+// if a later request of the session has displaced the placement from remotePlacements.
+func TestOnlyAReportedTurnSpendsATile(t *testing.T) {
+	for turn, spent := range map[uint64]bool{0: false, 1: true} {
+		budget := &recordingBudget{}
+		r, sent := routerWithRequest(&timerEnv{}, budget)
+		r.Receive(envelope.TurnBegun{To: sent.ReplyTo.Session, Nonce: 7, Turn: turn})
+		r.Answer(sent.ReplyTo, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 1, Nonce: 7})
+		if !slices.Equal(budget.spent, []bool{spent}) {
+			t.Errorf("turn %d: the reservations have spent %v, want %v", turn, budget.spent, spent)
+		}
 	}
 }
 
