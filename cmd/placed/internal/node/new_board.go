@@ -65,7 +65,8 @@ func (n *Node) lostBoardError(location, afresh string) error {
 	if n.config.Store == storeCassandra {
 		flags = n.config.Cassandra.Flags
 	}
-	return terminal.Usagef("there is no board at %s, but the backup has one. If those flags are right, "+
-		"bring the board back with: placed restore %s %[1]s. To start a new board instead, %[3]s",
+	return terminal.Usagef("this node finds no board (%s), but its backup has one. "+
+		"If the node has looked in the right place, bring the board back with: placed restore %s %[1]s. "+
+		"To start a new board instead, %[3]s",
 		flags, location, afresh)
 }
