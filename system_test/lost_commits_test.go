@@ -139,7 +139,7 @@ func TestReviveAfterLostCommits(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if output := first.run(c.reviveArgs()...); !strings.Contains(output, "lost 3 tiles of 2 players") {
+	if output := first.run(c.reviveArgs()...); !strings.Contains(output, "3 lost tiles of 2 players") {
 		t.Errorf("got %q, want the count of lost tiles", output)
 	}
 	first.start()

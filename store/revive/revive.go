@@ -39,7 +39,8 @@ type Store interface {
 // ErrRunning means that a node uses the board. Nothing was changed.
 var ErrRunning = errors.New("a node still uses the board")
 
-// Report says what Board has found. After an interruption, it lacks what the earlier run has mended.
+// Report counts the losses that the remaining data refers to. A crash may have lost the references too.
+// After an interruption, the report also lacks what the earlier run has mended.
 type Report struct {
 	Players  int    // how many players have lost placements
 	Tiles    uint64 // how many accepted placements of players are gone

@@ -47,9 +47,10 @@ func (c *ReviveCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	if err != nil {
 		return fmt.Errorf("%w. The board is not revived yet: run this command again before you start a node", err)
 	}
-	fmt.Fprintf(s.Out, "The board is revived. It has lost %s of %s, and %s of the settings.\n",
-		terminal.FormatCount(report.Tiles, "tile"), terminal.FormatCount(report.Players, "player"),
-		terminal.FormatCount(report.Settings, "version"))
+	fmt.Fprintf(s.Out, "The board is revived. Its data referred to %s of %s, and %s of the settings.\n"+
+		"More may be gone, because a crash can lose a tile together with every reference to it.\n",
+		terminal.FormatCount(report.Tiles, "lost tile"), terminal.FormatCount(report.Players, "player"),
+		terminal.FormatCount(report.Settings, "lost version"))
 	fmt.Fprintln(s.Out, "Start the nodes, and run placed ctl verify. "+
 		"Then repeat the bans, removals and changes of settings that were made just before the loss.")
 	return nil
