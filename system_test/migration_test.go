@@ -4,12 +4,16 @@ package system_test
 
 import (
 	"fmt"
+	"log/slog"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/migrate"
+	"github.com/placed-board/placed/store/pebble"
 )
 
 const migratedLog = "the board has a newer format now"
@@ -31,6 +35,21 @@ func (n *node) upgradeReport() board.UpgradeReport {
 		n.t.Fatal(err)
 	}
 	return status.Upgrade
+}
+
+// checkConverted fails unless the stopped node's board has the row that the step of useNextFormat writes.
+func (n *node) checkConverted() {
+	n.t.Helper()
+	config := pebble.DefaultConfig(filepath.Join(n.dir, "board"))
+	config.Logger = slog.New(slog.DiscardHandler)
+	st, err := pebble.Open(config)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	defer st.Close()
+	if _, err := st.Row(n.t.Context(), store.Claims(0), "made-up"); err != nil {
+		n.t.Errorf("the step has not converted the board: %v", err)
+	}
 }
 
 // The oldest board needs the most writes: those of the storage engine's upgrade, and those of every step.
@@ -62,6 +81,7 @@ func TestNodeIsKilledAtEachWriteOfAMigration(t *testing.T) {
 				}
 			}
 			next.check(n, "embedded", false)
+			n.checkConverted()
 		})
 	}
 }
