@@ -27,7 +27,7 @@ func TestNoNewBoardInALostKeyspace(t *testing.T) {
 		t.Errorf("got %+v, want the exit code 2", r)
 	}
 	wantContains(t, r.stderr, "placed restore", "--cassandra-keyspace")
-	mustRun(t, suggestedRestore(r.stderr)...)
+	mustRun(t, suggestedRestore(t, r.stderr)...)
 	restored := serve(t, lost...)
 	wantSignedIn(t, restored, ann)
 	restored.stop()

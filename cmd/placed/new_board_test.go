@@ -11,8 +11,12 @@ import (
 )
 
 // suggestedRestore returns the arguments of the restore that a message suggests.
-func suggestedRestore(message string) []string {
-	_, command, _ := strings.Cut(message, "with: placed ")
+func suggestedRestore(t *testing.T, message string) []string {
+	t.Helper()
+	_, command, found := strings.Cut(message, "with: placed ")
+	if !found {
+		t.Fatalf("the message suggests no restore: %s", message)
+	}
 	command, _, _ = strings.Cut(command, ". To start")
 	return strings.Fields(command)
 }
@@ -53,7 +57,7 @@ func TestNoNewBoardBesideABackup(t *testing.T) {
 			}
 			r := tryToServe(t, flags...)
 			wantExit(t, r, 2, "placed restore "+folder, "choose another "+flag)
-			mustRun(t, suggestedRestore(r.stderr)...)
+			mustRun(t, suggestedRestore(t, r.stderr)...)
 			if got := serve(t, flags...).settings("get").Title; got != "Real" {
 				t.Errorf("the board's title is %q", got)
 			}
