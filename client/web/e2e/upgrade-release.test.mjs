@@ -5,8 +5,8 @@ import { check, endCooldowns, goTo, settings, shot, suite, text, WAIT, waitAddre
 import { fromMenu, setLanguage } from "./panels.mjs";
 import { waitText } from "./screens.mjs";
 import {
-  assertStays, buildAt, buildOf, clickTile, closePages, EDGE_URL, ignoreUpgradeFaults, misroute, openPlayer,
-  OWNER_URL, placeTile, upgrade, waitHistory, waitLoads,
+  assertStays, buildAt, buildOf, clickTile, closePages, EDGE_URL, ignoreUpgradeFaults, misroute, misrouteStyle,
+  openPlayer, OWNER_URL, placeTile, upgrade, waitHistory, waitLoads,
 } from "./upgrade.mjs";
 
 check("players place and queue tiles before the upgrade", async () => {
@@ -23,7 +23,7 @@ check("players place and queue tiles before the upgrade", async () => {
 
 check("a new page gets no file from a node of the previous release, and asks again", async () => {
   await upgrade("owner");
-  const page = await openPlayer("", { url: OWNER_URL }, (p) => misroute(p, /app\.css$/, EDGE_URL));
+  const page = await openPlayer("", { url: OWNER_URL }, misrouteStyle);
   await waitLoads(page, 4);
   const statuses = [];
   page.on("response", (answer) => answer.url().includes("settings/index.js") && statuses.push(answer.status()));

@@ -79,6 +79,13 @@ export async function answerFrom(url, route) {
 /** Lets a node answer the next three requests that match a pattern. */
 export const misroute = (page, pattern, url) => page.route(pattern, (route) => answerFrom(url, route), { times: 3 });
 
+/** Lets the edge answer for the style sheet in a tab's first three loads. Chromium may ask twice in one load. */
+export function misrouteStyle(page) {
+  let loads = 0;
+  page.on("request", (request) => request.isNavigationRequest() && loads++);
+  return page.route(/app\.css$/, (route) => (loads <= 3 ? answerFrom(EDGE_URL, route) : route.continue()));
+}
+
 /** Clicks a tile with red. The tile is then in the middle of the view. */
 export async function clickTile(page, x, y) {
   await goTo(page, x, y);

@@ -10,7 +10,7 @@ import { injectScript, workerOf } from "./picture.mjs";
 import { waitText } from "./screens.mjs";
 import {
   answerFrom, assertStays, buildAt, buildOf, clickTile, closePages, EDGE_URL, ignoreUpgradeFaults, MIDDLE, misroute,
-  openPlayer, OWNER_URL, placeTile, upgrade, waitHistory, waitLoads,
+  misrouteStyle, openPlayer, OWNER_URL, placeTile, upgrade, waitHistory, waitLoads,
 } from "./upgrade.mjs";
 
 check("a page does not reload after a reconnect to its own build", async () => {
@@ -42,7 +42,7 @@ check("a projector reloads by itself, and a moderator's page once the desk is cl
 });
 
 check("among nodes of two builds, a page starts and loads its own files", async () => {
-  const page = await openPlayer("", { url: OWNER_URL }, (p) => misroute(p, /app\.css$/, EDGE_URL));
+  const page = await openPlayer("", { url: OWNER_URL }, misrouteStyle);
   await waitLoads(page, 4);
   await page.mouse.move(...MIDDLE);
   await page.mouse.down(); // keeps the page from reloading
