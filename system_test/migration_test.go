@@ -4,7 +4,6 @@ package system_test
 
 import (
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/migrate"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 const migratedLog = "the board has a newer format now"
@@ -40,12 +38,7 @@ func (n *node) upgradeReport() board.UpgradeReport {
 // checkConverted fails unless the stopped node's board has the row that the step of useNextFormat writes.
 func (n *node) checkConverted() {
 	n.t.Helper()
-	config := pebble.DefaultConfig(filepath.Join(n.dir, "board"))
-	config.Logger = slog.New(slog.DiscardHandler)
-	st, err := pebble.Open(config)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	st := openEmbedded(n.t, filepath.Join(n.dir, "board"))
 	defer st.Close()
 	if _, err := st.Row(n.t.Context(), store.Claims(0), "made-up"); err != nil {
 		n.t.Errorf("the step has not converted the board: %v", err)

@@ -18,7 +18,6 @@ import (
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 // Sizes of the test of restarts.
@@ -55,15 +54,10 @@ func TestRestartWithManyPlacements(t *testing.T) {
 // fill creates a store with many placements. It calls the actors directly, which is faster than using sockets.
 func fill(t *testing.T, dir string) {
 	t.Helper()
-	config := pebble.DefaultConfig(dir)
-	config.Logger = slog.New(slog.DiscardHandler)
-	st, err := pebble.Open(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	st := openEmbedded(t, dir)
 	c := actors.DefaultConfig()
 	c.Node = actors.Node{ID: 1, Address: "alone", Incarnation: rand.Uint64()}
-	c.Store, c.Logger, c.Metrics = st, config.Logger, prometheus.NewRegistry()
+	c.Store, c.Logger, c.Metrics = st, slog.New(slog.DiscardHandler), prometheus.NewRegistry()
 	c.Board.CooldownMs = 0
 	system, err := actors.Start(t.Context(), c)
 	if err != nil {

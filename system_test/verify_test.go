@@ -190,8 +190,8 @@ func readJournals(t testing.TB, dataDir string) *journals {
 	return readStore(t, filepath.Join(dataDir, "board"))
 }
 
-// readStore reads a store that nobody has open.
-func readStore(t testing.TB, dir string) *journals {
+// openEmbedded opens an embedded store that no node uses. The caller closes it.
+func openEmbedded(t testing.TB, dir string) *pebble.Store {
 	t.Helper()
 	config := pebble.DefaultConfig(dir)
 	config.Logger = slog.New(slog.DiscardHandler)
@@ -199,6 +199,13 @@ func readStore(t testing.TB, dir string) *journals {
 	if err != nil {
 		t.Fatalf("open the stopped store: %v", err)
 	}
+	return st
+}
+
+// readStore reads a store that nobody has open.
+func readStore(t testing.TB, dir string) *journals {
+	t.Helper()
+	st := openEmbedded(t, dir)
 	defer func() {
 		if err := st.Close(); err != nil {
 			t.Errorf("close the store: %v", err)
