@@ -1,6 +1,8 @@
 package actors
 
 import (
+	"slices"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
@@ -19,7 +21,10 @@ type feedPoll struct {
 type writePermitWanted struct{ subscriber int }
 
 // writePermitReturned says that a subscriber has written its queued frames. From: that subscriber.
-type writePermitReturned struct{ subscriber int }
+type writePermitReturned struct {
+	subscriber int
+	tookMs     int64 // how long the subscriber wrote
+}
 
 // feedActor is the shell around Feed and Fanout.
 type feedActor struct {
@@ -50,14 +55,14 @@ func (a *feedActor) Receive(ctx actor.Context) {
 	case accessChecked:
 		m.gate.checking = false
 	case writePermitWanted:
-		a.fanout.Ask(a.node.MonoMs(), m.subscriber)
+		a.fanout.Ask(m.subscriber)
 		a.grantPermits()
 	case writePermitReturned:
-		a.fanout.Done(a.node.MonoMs(), m.subscriber, a.node.Online.Sessions())
+		a.fanout.Done(a.node.MonoMs(), m.subscriber, m.tookMs)
 		a.grantPermits()
 	case feed.PlacementsPublished:
+		a.fanout.Placed(a.node.MonoMs())
 		a.rates.add(a.monoSeconds(), m.Block, len(m.Tiles))
-		a.fanout.Placed(a.node.MonoMs()) // the fanout pauses between writes only while people are placing
 		a.execute(a.core.Receive(wallMs, m))
 	case router.GetRates:
 		m.Reply(router.BlockRates{Counts: a.core.Counts(), PerSecond: a.rates.perSecond(a.monoSeconds())})
@@ -82,8 +87,8 @@ func (a *feedActor) monoSeconds() int64 { return a.node.MonoMs() / 1000 }
 // poll does what is due: it makes a frame, publishes the live feed, and grants write permits.
 func (a *feedActor) poll(wallMs, afterMs int64) {
 	wasLoading := a.node.Loading.Count() > 0 // read first, because makeFrame may end the loading
-	frameDue := a.fanout.Poll(a.node.MonoMs(), afterMs)
-	a.node.Saturated.Store(a.node.Self.Shared && a.fanout.Saturated(a.node.MonoMs(), a.node.Online.Sessions()))
+	frameDue := a.fanout.Poll(a.node.MonoMs(), afterMs, a.node.Online.Sessions())
+	a.node.SubscribeEveryMs.Store(a.fanout.SubscribeEveryMs())
 	if frameDue && a.mayMakeFrame() {
 		a.makeFrame(wallMs)
 	}
@@ -139,15 +144,12 @@ func (a *feedActor) execute(effects []feed.Effect) {
 		switch e := effect.(type) {
 		case feed.ToSubscribers:
 			if m, ok := e.Message.(feed.FramePublished); ok {
-				a.rememberSequences(m.Versions)
+				a.rememberSequences(slices.Values(m.Versions))
 				a.node.Metrics.Frames.Inc()
 			}
 			if m, ok := e.Message.(feed.SettingsPublished); ok {
 				a.published = m.Rules
-				a.rememberSequences(m.Table)
-				if !a.node.Saturated.Load() {
-					a.fanout.Hurry() // so that all viewers learn of the new settings at nearly the same time
-				}
+				a.rememberSequences(m.Table.All())
 			}
 			a.router.ToSubscribers(e.Message)
 		case feed.ToSubscriber:

@@ -15,19 +15,19 @@ import (
 type audience uint8
 
 const (
-	everybody audience = iota
-	signedInOnly
-	namedOnly // signed in, and not anonymous
+	everybody    audience = iota
+	signedInOnly          // an anonymous visitor counts only if they have given the room code
+	namedOnly             // signed in, and not anonymous
 	nobody
 )
 
 // audienceOf returns who may get frames under these settings.
 func audienceOf(settings *board.Settings) audience {
-	access := settings.Access(false) // a room code stops only newcomers, so it ends no session
+	access := settings.Access(false) // turning the room code on or off ends no session
 	switch {
 	case !access.Private:
 		return everybody
-	case access.ShutsOutAnonymous():
+	case access.HasGuestList():
 		return namedOnly
 	}
 	return signedInOnly

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -69,8 +70,8 @@ func (a *feedActor) loadAllBlocks(restarts int) {
 }
 
 // rememberSequences notes which sequences the subscribers are getting.
-func (a *feedActor) rememberSequences(versions []feed.ChunkVersion) {
-	for _, version := range versions {
+func (a *feedActor) rememberSequences(versions iter.Seq[feed.ChunkVersion]) {
+	for version := range versions {
 		a.sequences[version.Chunk] = version.Sequence
 	}
 }

@@ -71,6 +71,9 @@ func (m *simMirror) hello(h *wire.Hello) {
 	if m.positioned {
 		subscribe.Resume = &wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: m.complete}
 		m.hasBase = true // the frames that follow continue where the last connection ended
+	} else if m.hadBase {
+		missedMs := uint64(m.s.c.w.between(0, 5000)) // only a hint, so any value must do
+		subscribe.Resume = wire.ResumeAfter(h.Epoch, missedMs)
 	}
 	m.incarnation = h.Incarnation
 	m.s.send(subscribe)

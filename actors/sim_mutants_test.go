@@ -1,9 +1,6 @@
-//go:build integration
-
 package actors
 
 import (
-	"maps"
 	"testing"
 
 	"github.com/placed-board/placed/internal/testkit/testmutant"
@@ -71,7 +68,7 @@ var mutants = map[string][]testmutant.Patch{
 		"feed/feed.go", "c := f.ensureChunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
-	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "prepared = append(prepared, sess.partOf(u.frame)...)", "if !MUTANT { OLD }"}},
+	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "prepared = append(prepared, s.backlog[i].partFor(sess)...)", "if !MUTANT || s.backlog[i].settings != nil { OLD }"}},
 	"lag repaired from the node's position": {{"feed/subscriber_session.go", "sess.missed[version.Chunk] = version.Before", "if MUTANT { version.Before = version.Sequence }; OLD"}},
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 
@@ -103,21 +100,5 @@ var mutants = map[string][]testmutant.Patch{
 	}; OLD`}},
 }
 
-// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim shows that these
-// seeds pass without one.
-const simMutantSeeds = 1500
-
-// TestSimMutants breaks one rule at a time, and checks that the simulation notices. All mutants share one build.
-func TestSimMutants(t *testing.T) {
-	all := maps.Clone(mutants)
-	all["full commits"] = []testmutant.Patch{fullCommits}
-	program := testmutant.Build(t, all)
-	t.Run("full commits alone do no harm", func(t *testing.T) { // so the failures below come from the mutants
-		if out, err := program.Simulate(t, "full commits", 1+simSeeds(t)/4); err != nil {
-			t.Fatalf("%v (only this test replays the seed)\n%s", err, out)
-		}
-	})
-	for name := range mutants {
-		t.Run(name, func(t *testing.T) { program.WantCaught(t, name, simMutantSeeds) })
-	}
-}
+// A mutant that quotes changed code cannot be built. This test says so long before TestSimMutants runs.
+func TestMutantsQuoteTheSource(t *testing.T) { testmutant.WantQuoted(t, mutants) }

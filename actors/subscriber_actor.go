@@ -39,7 +39,7 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		a.receiveTimed(wallMs, m)
 	case feed.WritePermitGranted:
 		// Return the permit even after a panic. A lost permit could stop all other subscribers from writing.
-		defer a.node.Env.Send(a.router.Local.Feed, writePermitReturned{a.index})
+		defer a.returnPermit(a.node.MonoMs())
 		a.receiveTimed(wallMs, m)
 	case feed.SubscriberTick:
 		a.execute(a.core.Receive(wallMs, m))
@@ -49,6 +49,11 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 	case feed.SubscriberMessage:
 		a.execute(a.core.Receive(wallMs, m))
 	}
+}
+
+// returnPermit tells the feed that the write which began at startMs has ended.
+func (a *subscriberActor) returnPermit(startMs int64) {
+	a.node.Env.Send(a.router.Local.Feed, writePermitReturned{subscriber: a.index, tookMs: a.node.MonoMs() - startMs})
 }
 
 // receiveTimed handles a message that may cause a write to every session, and records how long that takes.

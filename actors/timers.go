@@ -68,7 +68,8 @@ func (s *System) startTimers() {
 		}
 	}
 	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
-		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online(), SubscribeEveryMs: s.subscribeEveryMs()})
+		tick := feed.SubscriberTick{Online: s.Reader.Online(), SubscribeEveryMs: s.node.SubscribeEveryMs.Load()}
+		s.router.ToSubscribers(tick)
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)
@@ -81,25 +82,11 @@ func (s *System) startTimers() {
 	s.health.Check()
 }
 
-// subscribeEveryMs returns feed.SubscriberTick.SubscribeEveryMs. A saturated node admits one new viewer in the time of
-// one call to the store. That time grows with the load, so new viewers get only what the placements leave.
-func (s *System) subscribeEveryMs() int64 {
-	if !s.node.Saturated.Load() {
-		return 0
-	}
-	const everyMsMin, everyMsMax = 20, 500 // for the whole node
-	everyMs := min(max(s.health.StoreLatencyMs(), everyMsMin), everyMsMax)
-	return everyMs * int64(len(s.node.Subscribers))
-}
-
-// mayHaveCrowd reports whether some subscriber may have a crowd: so many viewers that feed.Fanout paces its writes. It
-// assumes the worst case, in which all sessions of the node are viewers of one subscriber.
-func (s *System) mayHaveCrowd() bool { return s.node.Online.Sessions() > s.paceAboveViewers }
-
 // feedPollMs returns the time between two feedPoll messages. One poll for each frame is enough, except in a crowd.
-// In a crowd, polls also pace the writes: they decide which subscriber may write next.
+// In a crowd, polls also pace the writes: they decide which subscriber may write next. The node assumes the worst
+// case, in which all its sessions are viewers of one subscriber.
 func (s *System) feedPollMs() int64 {
-	if s.mayHaveCrowd() {
+	if s.node.Online.Sessions() > s.paceAboveViewers {
 		return feed.PollMs
 	}
 	return feed.TickMs
@@ -108,13 +95,11 @@ func (s *System) feedPollMs() int64 {
 // atNextPublish fires when the node should next send its committed placements to the other nodes.
 //
 // Every peer sends to every other peer, so the number of messages grows with the square of the cluster's size.
-// Normally, all nodes make their frames at the same moments, so one message shortly before each frame is enough.
-//
-// A node sends more often in two cases:
-//   - It may have a crowd. In a crowd, frames have no fixed moments.
-//   - It is the owner behind edge nodes. The edges may have a crowd, and messages from a single sender cost little.
+// So a peer sends once every TickMs, shortly before the moment at which all nodes make their frames. Nodes with a
+// crowd make frames less often, and gain nothing from more messages.
+// The owner behind edge nodes sends more often, because messages from a single sender cost little.
 func (s *System) atNextPublish() <-chan time.Time {
-	if s.node.Role != node.RolePeer || s.mayHaveCrowd() {
+	if s.node.Role != node.RolePeer {
 		return atNextMultiple(router.PublishEveryMs)
 	}
 	return time.After(untilNextMultiple(time.Now().Add(publishAhead), feed.TickMs))

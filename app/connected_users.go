@@ -40,3 +40,15 @@ func connectedElsewhere(cfg *Config) func(context.Context, board.UserID) bool {
 		return found.Load()
 	}
 }
+
+// knownUser returns the function for people.Config.KnownUser.
+// While names need no owner, somebody may use one on another node without having placed a tile. That counts too.
+func (s *Services) knownUser(cfg *Config) func(context.Context, board.UserID) (bool, error) {
+	return func(ctx context.Context, user board.UserID) (bool, error) {
+		namesHaveNoOwner := cfg.SignIn == "open" && !cfg.Reader.Settings().KeepNames
+		if namesHaveNoOwner && s.ConnectedElsewhere != nil && s.ConnectedElsewhere(ctx, user) {
+			return true, nil
+		}
+		return cfg.Operator.KnownUser(ctx, user)
+	}
+}

@@ -35,6 +35,9 @@ const (
 // exportBuffer is the size of the write buffer, in bytes.
 const exportBuffer = 64 << 10
 
+// cachedUsersMax is how many users an export remembers, at about 100 bytes each. At this number it forgets them all.
+const cachedUsersMax = 100_000
+
 // PseudonymKeyBytesMin is the minimum size of ExportConfig.PseudonymKey.
 const PseudonymKeyBytesMin = 16
 
@@ -98,7 +101,10 @@ func Export(ctx context.Context, j history.Reader, w io.Writer, c ExportConfig) 
 	if c.Format == FormatPNG {
 		return ExportReport{}, exportPNG(ctx, j, out, &c)
 	}
-	e := exporter{config: &c, out: out, last: map[board.ChunkID]*[board.ChunkTiles]int64{}, names: newPseudonyms(c.PseudonymKey)}
+	e := exporter{
+		config: &c, out: out, names: newPseudonyms(c.PseudonymKey),
+		last: map[board.ChunkID]*[board.ChunkTiles]int64{}, users: map[board.UserID]string{},
+	}
 	if c.Format == FormatCSV {
 		_, _ = out.WriteString(Header2017 + "\n") // Flush reports any error
 	}
@@ -168,6 +174,7 @@ type exporter struct {
 	out    *bufio.Writer
 	last   map[board.ChunkID]*[board.ChunkTiles]int64 // the time of each tile's previous placement
 	names  *pseudonyms
+	users  map[board.UserID]string // the results of userField
 	line   []byte
 	report ExportReport
 }
@@ -184,31 +191,53 @@ func (e *exporter) write(ctx context.Context, p *board.Placement) error {
 	}
 	chunk[p.Tile] = p.AtMs
 	e.report.Placements++
-	user := string(p.User)
-	if !e.config.Names {
-		user = e.names.of(p.User)
-	} else if e.config.NameOf != nil {
-		name, err := e.config.NameOf(ctx, p.User)
+	user, cached := e.users[p.User]
+	if !cached {
+		var err error
+		user, err = e.userField(ctx, p.User)
 		if err != nil {
 			return err
 		}
-		user = string(name.Short())
+		if len(e.users) == cachedUsersMax {
+			clear(e.users)
+		}
+		e.users[p.User] = user
 	}
 	if e.config.Format == FormatNDJSON {
 		e.line = appendJSON(e.line[:0], p, user)
 	} else {
-		e.line = appendCSV(e.line[:0], p, textfile.EscapeCell(user)) // also a pseudonym, which may begin with +
+		e.line = appendCSV(e.line[:0], p, user)
 	}
 	_, err := e.out.Write(e.line)
 	return err
 }
 
+// userField returns a user's name or pseudonym, escaped and quoted for the export's format.
+func (e *exporter) userField(ctx context.Context, user board.UserID) (string, error) {
+	text := string(user)
+	if !e.config.Names {
+		text = e.names.of(user)
+	} else if e.config.NameOf != nil {
+		name, err := e.config.NameOf(ctx, user)
+		if err != nil {
+			return "", err
+		}
+		text = string(name.Short())
+	}
+	if e.config.Format == FormatNDJSON {
+		quoted, err := json.Marshal(text)
+		return string(quoted), err
+	}
+	text = textfile.EscapeCell(text) // also a pseudonym, which may begin with +
+	if strings.ContainsAny(text, `,"`) {
+		text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
+	}
+	return text, nil
+}
+
 func appendCSV(b []byte, p *board.Placement, user string) []byte {
 	at := p.Point()
 	b = append(strconv.AppendInt(b, p.AtMs, 10), ',')
-	if strings.ContainsAny(user, `,"`) {
-		user = `"` + strings.ReplaceAll(user, `"`, `""`) + `"`
-	}
 	b = append(append(b, user...), ',')
 	b = append(strconv.AppendInt(b, int64(at.X), 10), ',')
 	b = append(strconv.AppendInt(b, int64(at.Y), 10), ',')
@@ -221,8 +250,7 @@ func appendJSON(b []byte, p *board.Placement, user string) []byte {
 	b = strconv.AppendInt(append(b, `,"x":`...), int64(at.X), 10)
 	b = strconv.AppendInt(append(b, `,"y":`...), int64(at.Y), 10)
 	b = strconv.AppendInt(append(b, `,"colour":`...), int64(p.Colour), 10)
-	quoted, _ := json.Marshal(user) // a string cannot fail
-	b = append(append(b, `,"user":`...), quoted...)
+	b = append(append(b, `,"user":`...), user...)
 	b = append(append(b, `,"kind":"`...), p.Kind.String()...)
 	b = strconv.AppendUint(append(b, `","sequence":`...), p.Sequence, 10)
 	return append(b, '}', '\n')

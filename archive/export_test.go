@@ -2,11 +2,13 @@ package archive
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"image"
 	"image/color"
+	"image/draw"
 	"image/gif"
 	"image/png"
 	"iter"
@@ -241,11 +243,7 @@ func TestFilm(t *testing.T) {
 	canvas := image.NewRGBA(image.Rect(0, 0, rect.Width, rect.Height))
 	tenths := 0
 	for i, img := range g.Image {
-		for y := img.Rect.Min.Y; y < img.Rect.Max.Y; y++ {
-			for x := img.Rect.Min.X; x < img.Rect.Max.X; x++ {
-				canvas.Set(x, y, img.At(x, y))
-			}
-		}
+		draw.Draw(canvas, img.Rect, img, img.Rect.Min, draw.Over)
 		want, err := history.BoardAt(t.Context(), st, rect, film.TimesMs[tenths])
 		if err != nil {
 			t.Fatal(err)
@@ -268,6 +266,24 @@ func TestFilm(t *testing.T) {
 	}
 	if err := huge.WriteGIF(&out, far, board.DefaultPalette(), 10); !errors.Is(err, ErrFilmLarge) {
 		t.Errorf("a gif of 100 megapixel pictures: %v", err)
+	}
+}
+
+// A name may cost a read of the store, so an export must not ask for it in each row.
+func TestExportAsksForEachNameOnce(t *testing.T) {
+	st, placements := liveBoard(t)
+	asked := map[board.UserID]int{}
+	nameOf := func(_ context.Context, user board.UserID) (board.Name, error) {
+		asked[user]++
+		return board.Name("new " + user), nil
+	}
+	var out strings.Builder
+	config := ExportConfig{Format: FormatCSV, Names: true, NameOf: nameOf}
+	if _, err := Export(t.Context(), st, &out, config); err != nil {
+		t.Fatal(err)
+	}
+	if rows := strings.Count(out.String(), "new "); asked["ada"] != 1 || rows != len(placements) {
+		t.Errorf("asked for the names %v, and wrote %d of %d rows with them", asked, rows, len(placements))
 	}
 }
 

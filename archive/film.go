@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
+	"image/color"
 	"image/gif"
 	"io"
 	"iter"
@@ -24,7 +25,7 @@ const FilmPixelsMax = 256 << 20
 const FramesMax = 100_000
 
 // ErrFilmLarge means that a GIF would exceed FilmPixelsMax.
-var ErrFilmLarge = errors.New("too large for a gif: use fewer frames, a rectangle, or frames as files")
+var ErrFilmLarge = errors.New("too large for a gif: use fewer frames, a smaller scale or a rectangle, or make an mp4")
 
 // Dot is a placement reduced to what a time-lapse needs.
 type Dot struct {
@@ -204,7 +205,13 @@ func (f *Film) Frames(dots iter.Seq2[Dot, error], show func(atMs int64, p *histo
 // only what has changed. The error wraps ErrFilmLarge if the frames exceed FilmPixelsMax.
 func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board.PaletteEntry, delay int) error {
 	scale := max(f.Scale, 1)
-	g := gifWriter{w: w, config: image.Config{Width: f.pixels().Width * scale, Height: f.pixels().Height * scale, ColorModel: Palette(palette)}}
+	colours := Palette(palette)
+	if len(colours) < gifColoursMax {
+		colours = append(colours, color.Black) // no tile has this index, so overlay can make it transparent
+	}
+	width, height := f.pixels().Width*scale, f.pixels().Height*scale
+	g := gifWriter{w: w, config: image.Config{Width: width, Height: height, ColorModel: colours}}
+	var screen *image.Paletted // what the frames so far show, before they are enlarged
 	pixels := 0
 	err := f.Frames(dots, func(_ int64, p *history.Picture, changed Changed) error {
 		if changed.Empty() {
@@ -217,14 +224,59 @@ func (f *Film) WriteGIF(w io.Writer, dots iter.Seq2[Dot, error], palette []board
 		if pixels += changed.Dx() * changed.Dy() * scale * scale; pixels > FilmPixelsMax {
 			return fmt.Errorf("archive: film: %w", ErrFilmLarge)
 		}
-		err := g.flush("")
-		g.frame, g.delay = Enlarge(imageOfPart(p, changed, palette), scale), delay
-		return err
+		if err := g.flush(""); err != nil { // first, because overlay changes the screen, which is also the first frame
+			return err
+		}
+		frame := imageOfPart(p, changed, palette)
+		frame.Palette = colours
+		if screen == nil {
+			screen = frame
+		} else {
+			overlay(screen, frame)
+		}
+		g.frame, g.delay = Enlarge(frame, scale), delay
+		return nil
 	})
 	if err != nil {
 		return err
 	}
 	return g.flush(gifTrailer)
+}
+
+// gifColoursMax is the size of a GIF's largest palette. A transparent colour counts too.
+const gifColoursMax = 256
+
+// overlay draws a frame on the screen. In the frame, it makes the pixels transparent that the screen already had.
+// Long runs of those compress to almost nothing. The frame stays opaque if its changes need the whole palette.
+func overlay(screen, frame *image.Paletted) {
+	r := frame.Rect
+	row := func(img *image.Paletted, y int) []uint8 { return img.Pix[img.PixOffset(r.Min.X, y):][:r.Dx()] }
+	var needed [gifColoursMax]bool
+	for y := r.Min.Y; y < r.Max.Y; y++ {
+		shown := row(screen, y)
+		for x, colour := range row(frame, y) {
+			if colour != shown[x] {
+				needed[colour] = true
+			}
+		}
+	}
+	spare := len(frame.Palette) - 1
+	for spare >= 0 && needed[spare] {
+		spare--
+	}
+	if spare >= 0 {
+		frame.Palette = slices.Clone(frame.Palette)
+		frame.Palette[spare] = color.Transparent
+	}
+	for y := r.Min.Y; y < r.Max.Y; y++ {
+		shown, next := row(screen, y), row(frame, y)
+		for x, colour := range next {
+			if colour == shown[x] && spare >= 0 {
+				next[x] = uint8(spare)
+			}
+			shown[x] = colour
+		}
+	}
 }
 
 // Parts of a GIF file.

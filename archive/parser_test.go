@@ -44,7 +44,10 @@ func TestRowsGiveTheirTiles(t *testing.T) {
 
 func TestExportedNamesStayText(t *testing.T) {
 	for name, want := range map[board.UserID]string{"=1+1": "'=1+1", "'=1": "''=1", "'t Hart": "'t Hart"} {
-		e := exporter{config: &ExportConfig{Names: true}, out: bufio.NewWriter(io.Discard), last: map[board.ChunkID]*[board.ChunkTiles]int64{}}
+		e := exporter{
+			config: &ExportConfig{Names: true}, out: bufio.NewWriter(io.Discard),
+			last: map[board.ChunkID]*[board.ChunkTiles]int64{}, users: map[board.UserID]string{},
+		}
 		if err := e.write(t.Context(), &board.Placement{User: name}); err != nil || string(e.line) != "0,"+want+",0,0,0\n" {
 			t.Errorf("%q is exported as %q, %v", name, e.line, err)
 		}

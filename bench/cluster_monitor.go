@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -48,7 +49,7 @@ func startMonitor(ctx context.Context, nodes []*target.Node) *monitor {
 }
 
 func (m *monitor) poll(ctx context.Context, node *target.Node, wait time.Duration) {
-	for round := 0; sleep(ctx, wait) == nil; round++ {
+	for round := 0; load.Sleep(ctx, wait) == nil; round++ {
 		_ = m.try(ctx, "cluster status", func(ctx context.Context) error { return m.readStatus(ctx, node) })
 		m.get(ctx, node, "/readyz?for=balancer")
 		if round%monitorBoardRounds == 0 {
@@ -115,7 +116,7 @@ func (m *monitor) try(ctx context.Context, name string, request func(context.Con
 func (m *monitor) retry(ctx context.Context, name string, request func(context.Context) error) error {
 	for attempt := 1; ; attempt++ {
 		err := m.try(ctx, name, request)
-		if err == nil || attempt == monitorAttempts || sleep(ctx, time.Second) != nil {
+		if err == nil || attempt == monitorAttempts || load.Sleep(ctx, time.Second) != nil {
 			return err
 		}
 	}

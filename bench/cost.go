@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -98,11 +99,11 @@ func (c *costCommand) compareIdle(ctx context.Context, report *measure.Report) (
 			return err
 		}
 	}
-	if err := sleep(ctx, c.Idle/2); err != nil {
+	if err := load.Sleep(ctx, c.Idle/2); err != nil {
 		return err
 	}
 	before := [2]time.Duration{servers[0].cpu(), servers[1].cpu()}
-	if err := sleep(ctx, c.Idle); err != nil {
+	if err := load.Sleep(ctx, c.Idle); err != nil {
 		return err
 	}
 	used := [2]time.Duration{servers[0].cpu() - before[0], servers[1].cpu() - before[1]}

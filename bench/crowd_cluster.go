@@ -164,7 +164,7 @@ func (r *clusterCrowd) connectViewers(ctx context.Context) error {
 // watch updates the viewers every second, until a time or until done returns true. done may be nil.
 func (r *clusterCrowd) watch(ctx context.Context, until time.Time, done func(baseline.SinkStats) bool) error {
 	for time.Now().Before(until) {
-		if err := sleep(ctx, min(time.Second, time.Until(until))); err != nil {
+		if err := load.Sleep(ctx, min(time.Second, time.Until(until))); err != nil {
 			return err
 		}
 		viewers, err := r.sinks.UpdatePages(ctx, r.listeners.Shown())

@@ -124,6 +124,7 @@ func (r *clusterCrowd) reportKill(before, after crowdSample, back *recovery) {
 			r.totals.Add("  "+purpose, change.requests[purpose])
 		}
 	}
+	r.count("repeatedFrames", "frames repeated for returning viewers", after.viewers.Repeated-before.viewers.Repeated)
 	r.count("repairedChunks", "chunks repaired for returning viewers", after.viewers.Repaired-before.viewers.Repaired)
 	r.total("ackAfterKillSeconds", "seconds to an acknowledgement, p99",
 		r.answers.PercentileFrom(before.at.Sub(r.placing.Start()), 99).Seconds())

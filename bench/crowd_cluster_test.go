@@ -24,7 +24,11 @@ func TestClusterCrowd(t *testing.T) {
 		"--window", "2s", "--duration", "2s", "--data-dir", dir)...)
 	wantChecks(t, report, "lost acknowledgements", "extra tiles", "viewers dropped", "faults named")
 	wantFigures(t, report, "acceptedRatio", "screenP99Seconds", "requestsPerPlacement",
-		"killDropped", "killViews", "reconnectSeconds", "repairedChunks")
+		"killDropped", "killViews", "reconnectSeconds")
+	// The resize is only seconds before the kill, so the nodes may lack the frames and send repairs instead.
+	if report.Figures["repeatedFrames"]+report.Figures["repairedChunks"] == 0 {
+		t.Error("the returning viewers got nothing of what they had missed")
+	}
 	if report.Figures["killDroppedElsewhere"] >= report.Figures["killDropped"] {
 		t.Error("the killed node's viewers count as those of other nodes")
 	}

@@ -78,7 +78,7 @@ func (r *crowdRun) restartOwner(ctx context.Context) error {
 		return err
 	}
 	run, err := r.storm(ctx, "owner restarted", r.flags(0, r.Window), func(ctx context.Context, _ *load.Storm) error {
-		if err := errors.Join(sleep(ctx, r.Window/5), r.server.node.Kill()); err != nil {
+		if err := errors.Join(load.Sleep(ctx, r.Window/5), r.server.node.Kill()); err != nil {
 			return err
 		}
 		return r.server.node.Start(ctx)
@@ -105,7 +105,7 @@ func (r *crowdRun) rush(ctx context.Context) error {
 	var result load.RushResult
 	warmup := r.Window / 5
 	_, err := r.storm(ctx, "rush", r.flags(warmup, r.Window), func(ctx context.Context, _ *load.Storm) error {
-		if err := sleep(ctx, warmup); err != nil {
+		if err := load.Sleep(ctx, warmup); err != nil {
 			return err
 		}
 		child, err := measure.StartSelf(visitorsArgs...)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -28,8 +27,6 @@ type generateCommand struct {
 	Users  int64  `help:"People who place." default:"1166924"`
 	Seed   uint64 `help:"Seed: the same seed makes the same file." default:"1"`
 	Sorted bool   `help:"Sort the rows by time. By default, their order is random."`
-
-	beginMs int64 // 0: historyBegin
 }
 
 func (c *generateCommand) Run(out *output) (err error) {
@@ -70,7 +67,7 @@ func generate(to io.Writer, c *generateCommand) error {
 		if r.IntN(hotOneIn) == 0 {
 			x, y = boardSide/2+r.IntN(hotSide), boardSide/2+r.IntN(hotSide)
 		}
-		line = strconv.AppendInt(line[:0], cmp.Or(c.beginMs, historyBegin)+second*1000, 10)
+		line = strconv.AppendInt(line[:0], historyBegin+second*1000, 10)
 		line = append(appendUserHash(append(line, ','), c.Seed, uint64(user)), ',')
 		line = append(strconv.AppendInt(line, int64(x), 10), ',')
 		line = append(strconv.AppendInt(line, int64(y), 10), ',')

@@ -23,6 +23,9 @@ const (
 	importRateMin     = 200_000 // rows a second
 )
 
+// firstStartMax limits the time from the start of the process to the first 200 of /readyz.
+const firstStartMax = time.Second
+
 // historyFlags describe a generated history.
 type historyFlags struct {
 	binaryFlag
@@ -65,19 +68,6 @@ func (f *historyFlags) withBoard(ctx context.Context, out *output, generator gen
 // serve starts a node on the board.
 func (b *importedBoard) serve(ctx context.Context) (*server, error) {
 	return (&targetFlags{Placed: b.binary, DataDir: b.data, Width: boardSide, Height: boardSide}).open(ctx)
-}
-
-// withRecentBoard imports a sorted history that ends at endMs, starts a node on it, and calls use.
-func (f *historyFlags) withRecentBoard(ctx context.Context, out *output, endMs int64, use func(*server) error) error {
-	generator := generateCommand{Sorted: true, beginMs: endMs - historyMs}
-	return f.withBoard(ctx, out, generator, func(b importedBoard) error {
-		srv, err := b.serve(ctx)
-		if err != nil {
-			return err
-		}
-		err = use(srv)
-		return errors.Join(err, srv.close())
-	})
 }
 
 type importCommand struct {
@@ -136,7 +126,7 @@ func (c *importCommand) start(ctx context.Context, report *measure.Report, b imp
 		return err
 	}
 	defer func() { err = errors.Join(err, srv.close()) }()
-	report.AddChecks(measure.Within("first start after the import", srv.node.ReadyAfter, restartCleanMax))
+	report.AddChecks(measure.Within("first start after the import", srv.node.ReadyAfter, firstStartMax))
 	report.AddChecks(srv.verify(ctx)...)
 	return nil
 }

@@ -32,27 +32,17 @@ type commands struct {
 	Crowd     crowdCommand     `cmd:"" group:"operators" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads. With --store=cassandra, on a cluster."`
 	Watchers  watchersCommand  `cmd:"" group:"operators" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
 
+	Sweep       sweepCommand       `cmd:"" group:"developers" help:"Time every route and command, on a usual board and on one ten times as large, and print the worst first."`
 	Edge        edgeCommand        `cmd:"" group:"developers" help:"Compare the time to an acknowledgement through an edge and directly."`
 	Cost        costCommand        `cmd:"" group:"developers" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
 	Replay      replayCommand      `cmd:"" group:"developers" help:"Replay a recorded history through real sessions, sped up."`
-	Board       boardCommand       `cmd:"" group:"developers" help:"Measure full-board requests, against nginx and during a storm."`
-	TileDetails tileDetailsCommand `cmd:"" group:"developers" help:"Measure tile-detail requests during a storm, and how much they delay placements."`
 	Memory      memoryCommand      `cmd:"" group:"developers" help:"Measure resident memory per idle session."`
-	BigBoard    bigBoardCommand    `cmd:"" group:"developers" help:"Measure resident memory of a large board that is hardly used."`
-	Bytes       bytesCommand       `cmd:"" group:"developers" help:"Measure bytes on the wire per placement and session."`
-	Restart     restartCommand     `cmd:"" group:"developers" help:"Measure startup time with long journals, after a clean stop and after kill -9."`
 	Loss        lossCommand        `cmd:"" group:"developers" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
 	Cluster     clusterCommand     `cmd:"" group:"developers" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
 	Scaling     scalingCommand     `cmd:"" group:"developers" help:"Count the requests to Cassandra for a placement, with one node and with six. Needs a running Cassandra."`
 	SlowReaders slowReadersCommand `cmd:"" group:"developers" help:"Measure how much stalled readers delay the others."`
-	Events      eventsCommand      `cmd:"" group:"developers" help:"Measure how soon the event stream reaches many listeners, and how much they delay placements."`
-	Groups      groupsCommand      `cmd:"" group:"developers" help:"Measure how soon edits reach many followers of a group, and how much they and the rankings delay placements."`
-	Settings    settingsCommand    `cmd:"" group:"developers" help:"Measure how soon changed settings reach every session during a storm."`
 	People      peopleCommand      `cmd:"" group:"developers" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
 	Import      importCommand      `cmd:"" group:"developers" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
-	Move        moveCommand        `cmd:"" group:"developers" help:"Measure the move of a board to Cassandra and back, and compare it with the original. Needs a running Cassandra."`
-	Past        pastCommand        `cmd:"" group:"developers" help:"Measure how soon past boards are served again after a rollback, with a history as large as that of 2017."`
-	Rankings    rankingsCommand    `cmd:"" group:"developers" help:"Measure the time and the memory to count rankings, with a history as large as that of 2017."`
 	Generate    generateCommand    `cmd:"" group:"developers" help:"Write a history in the 2017 format, for import."`
 	Echo        echoCommand        `cmd:"" group:"developers" help:"Baseline: round trips of a bare websocket echo."`
 	Pebble      pebbleCommand      `cmd:"" group:"developers" help:"Baseline: Pebble alone, with two durable commits for each placement."`
@@ -151,8 +141,4 @@ func (f loadFlags) validate() error {
 		return usageError(fmt.Errorf("duration %v must be above 0, and warm-up %v must not be negative", f.Duration, f.Warmup))
 	}
 	return nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	return measure.TimerWait(ctx, time.Now().Add(d))
 }

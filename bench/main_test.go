@@ -98,6 +98,9 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"rehearsal", "--side", "150"},
 		{"rehearsal", "--rate", "1640"},
 		{"rehearsal", "--parts", "all"},
+		{"sweep", "--scale", "0"},
+		{"sweep", "--side", "250"},
+		{"sweep", "--quiet=-1s"},
 		{"echo", "--sessions", "0"},
 		{"cost", "--against-placed", "old", "--pairs", "0"},
 		{"cost", "--against-placed", "old", "--users", "0"},
@@ -105,42 +108,27 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"cost", "--against-placed", "old", "--warmup=-1s"},
 		{"pebble", "--in-flight", "8,0"},
 		{"pebble", "--slots", "0"},
-		{"past", "--rows", "0"},
-		{"rankings", "--rows", "0"},
 		{"memory", "--users=-1"},
 		{"people", "--claim-rate", "0"},
 		{"cassandra", "--concurrencies", "0"},
 		{"scaling", "--nodes", "1"},
 		{"fanout", "--connections", "0"},
 		{"fanout", "--against-placed", "--pairs", "0"},
-		{"board", "--pairs", "0"},
 		{"replay"},
 		{"replay", "no-such-file.csv"},
 		{"replay", "main.go", "--speed", "0"},
 		{"replay", "main.go", "--sessions", "0"},
 		{"storm", "--pairs", "2", "--report", "x.html"},
-		{"board", "--read-rate", "0"},
 		{"memory", "--sessions", "0"},
-		{"big-board", "--touched", "2"},
-		{"bytes", "--rate", "0"},
-		{"restart", "--placements", "0"},
-		{"restart", "--store", "mem"},
-		{"restart", "--nodes", "2"},
-		{"tile-details", "--pairs", "0"},
 		{"cluster", "--nodes", "1"},
 		{"cluster", "--rate", "0"},
 		{"storm", "--nodes", "3"},
 		{"storm", "--store", "cassandra", "--latency-limits", "--closed-loop"},
-		{"tile-details", "--read-rate", "-1"},
 		{"slow-readers", "--readers", "4", "--stopped", "4"},
 		{"slow-readers", "--users", "0"},
 		{"watchers", "--watchers", "0"},
 		{"watchers", "--duration", "10s"},
 		{"watchers", "--restarts", "--caches", "none"},
-		{"events", "--listeners", "0"},
-		{"groups", "--followers", "0"},
-		{"settings", "--sessions", "0"},
-		{"settings", "--changes", "0"},
 		{"people", "--names", "9"},
 		{"people", "--parts", "all"},
 	} {
@@ -162,8 +150,8 @@ func TestHelpListsTheOperatorsCommandsFirstAndNoHelpers(t *testing.T) {
 		got = append(got, match[1])
 	}
 	want := strings.Fields(`operators rehearsal storm crowd watchers
-		developers edge cost replay board tile-details memory big-board bytes restart loss cluster scaling slow-readers
-		events groups settings people import move past rankings generate echo pebble cassandra fanout`)
+		developers sweep edge cost replay memory loss cluster scaling slow-readers
+		people import generate echo pebble cassandra fanout`)
 	if !slices.Equal(got, want) {
 		t.Errorf("got the headings and commands %q, want %q", got, want)
 	}

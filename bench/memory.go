@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -62,7 +63,7 @@ func (c *memoryCommand) Run(ctx context.Context, out *output) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := sleep(ctx, c.Idle); err != nil {
+	if err := load.Sleep(ctx, c.Idle); err != nil {
 		return err
 	}
 	after, err := srv.memory(ctx, reclaimDelay)
@@ -124,7 +125,7 @@ func (srv *server) memory(ctx context.Context, settle time.Duration) (int64, err
 			}
 		}
 	}
-	if err := sleep(ctx, settle); err != nil {
+	if err := load.Sleep(ctx, settle); err != nil {
 		return 0, err
 	}
 	return srv.resident()

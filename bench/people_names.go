@@ -124,19 +124,21 @@ func (c *peopleCommand) restarts(ctx context.Context, full *server, report *meas
 	for repeat := range c.Repeats {
 		out.logf("restart %d of %d", repeat+1, c.Repeats)
 		for i, srv := range []*server{empty, full} {
-			r, _, err := srv.start(ctx)
-			if err != nil {
+			if err := srv.node.Start(ctx); err != nil {
 				return err
 			}
-			if err := sleep(ctx, c.Idle); err != nil {
+			if _, err := srv.api.Board(ctx); err != nil {
+				return fmt.Errorf("fetch the board: %w", err)
+			}
+			if err := load.Sleep(ctx, c.Idle); err != nil {
 				return err
 			}
 			bytes, err := measure.ProcessRSS(srv.node.PID())
 			if err := errors.Join(err, srv.node.Stop()); err != nil {
 				return err
 			}
-			ready[i], resident[i] = append(ready[i], float64(r.ready)), append(resident[i], float64(bytes))
-			table.Add(repeat+1, i*c.Names, measure.Millis(r.ready), formatMiB(bytes))
+			ready[i], resident[i] = append(ready[i], float64(srv.node.ReadyAfter)), append(resident[i], float64(bytes))
+			table.Add(repeat+1, i*c.Names, measure.Millis(srv.node.ReadyAfter), formatMiB(bytes))
 		}
 	}
 	compare := func(figure, what string, values [2][]float64) {

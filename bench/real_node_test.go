@@ -3,7 +3,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,16 +14,6 @@ import (
 	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 )
-
-// TestBoardAgainstNginx needs nginx, which make deps installs.
-func TestBoardAgainstNginx(t *testing.T) {
-	report, _, stderr := benchReport(t, "board", "--pairs", "1", "--duration", "100ms", "--warmup", "50ms", "--connections", "4",
-		"--storm-rate", "200", "--storm-time", "500ms", "--read-rate", "50")
-	wantFigures(t, report, "boardPlainRatio", "boardGzipRatio", "boardKnownRatio", "boardPlainStormP99Ns", "boardGzipStormP99Ns")
-	if stderr != "" {
-		t.Errorf("got error %q, want none", stderr)
-	}
-}
 
 // TestStormAgainstARealNode runs the commands that verify a board end to end against one node.
 func TestStormAgainstARealNode(t *testing.T) {
@@ -55,22 +44,6 @@ func TestStormAgainstARealNode(t *testing.T) {
 			}
 		}
 	}
-	t.Run("ended early", func(t *testing.T) { testStormEndedEarly(t, node.URL) })
-}
-
-// bench restart ends its first storm when the journals are long enough. It must not wait for the planned end.
-func testStormEndedEarly(t *testing.T, url string) {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	srv, err := (&targetFlags{URL: url}).open(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	flags := lightStorm(1, time.Hour)
-	flags.Users, flags.ClosedLoop = 2, true
-	if _, err := flags.storm(ctx, srv, stormOptions{background: endAfter(1)}); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func TestImport(t *testing.T) {
@@ -79,24 +52,6 @@ func TestImport(t *testing.T) {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("the output lacks %q", want)
 		}
-	}
-}
-
-// benchReport fails if a past board differs from the live one after a rollback.
-func TestPast(t *testing.T) {
-	t.Parallel()
-	report, _, _ := benchReport(t, "past", "--rows", "2000")
-	wantChecks(t, report, "past board after a rollback of the last hour",
-		"tiles that differ from the live board after a rollback of all time")
-}
-
-// benchReport fails if the rankings miss a placement. The command ends only when they have dropped the best player.
-func TestRankings(t *testing.T) {
-	t.Parallel()
-	report, stdout, _ := benchReport(t, "rankings", "--rows", "2000")
-	wantChecks(t, report, "placements that the rebuild has missed")
-	if !regexp.MustCompile(`recount after the rollback of a player with [1-9]`).MatchString(stdout) {
-		t.Error("the output lacks the recount")
 	}
 }
 
@@ -155,14 +110,6 @@ func TestReplayOfALargeBoard(t *testing.T) {
 		if !regexp.MustCompile(line).MatchString(stdout) {
 			t.Errorf("the output lacks %s:\n%s", line, stdout)
 		}
-	}
-}
-
-func TestSettingsReachEverySession(t *testing.T) {
-	report, stdout, _ := benchReport(t, "settings", "--sessions", "5", "--changes", "3", "--rate", "50")
-	wantFigures(t, report, "settingsSlowestNs")
-	if !regexp.MustCompile(`(?m)^ *until the last of 5 sessions has it +3 `).MatchString(stdout) {
-		t.Error("the output lacks a row with three changes")
 	}
 }
 

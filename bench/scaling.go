@@ -141,7 +141,7 @@ func (c *scalingCommand) welcome(ctx context.Context, srv *server, first, count 
 			at, colour := history.Paint(int64(first + n))
 			for attempt := 1; ; attempt++ { // a busy node answers that the outcome is not known yet
 				_, err := api.PostPlacement(ctx, "tile", client.PostRequest{X: at.X, Y: at.Y, Colour: int(colour)})
-				if err == nil || attempt == placeAttempts || sleep(ctx, time.Second) != nil {
+				if err == nil || attempt == placeAttempts || load.Sleep(ctx, time.Second) != nil {
 					return err
 				}
 			}

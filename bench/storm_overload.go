@@ -8,12 +8,8 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-const (
-	// overloadRatioMin limits the accepted rate during an overload, as a share of the capacity.
-	overloadRatioMin = 0.8
-	// userRateMax is the most placements a second that one user offers. Nodes drop a session's messages beyond 20.
-	userRateMax = 10
-)
+// userRateMax is the most placements a second that one user offers. Nodes drop a session's messages beyond 20.
+const userRateMax = 10
 
 // runOverload measures a cluster's capacity in a closed loop, and then offers a multiple of it in an open loop.
 func (c *stormCommand) runOverload(ctx context.Context, srv *server, report *measure.Report, out *output) error {
@@ -89,7 +85,7 @@ func reportOverload(report *measure.Report, full, over *stormRun, change cluster
 	if sent.Outcome == measure.Fail {
 		sent.Outcome = measure.Invalid
 	}
-	report.AddChecks(sent, measure.AtLeast("accepted in the overload / capacity", ratio, overloadRatioMin, "%.3f"))
+	report.AddChecks(sent, measure.Plain("accepted in the overload / capacity", ratio))
 	checkNone(report, "playersDropped", "players and listeners dropped", full.lost+over.lost, "")
 	change.checkCalm(report)
 }

@@ -161,7 +161,7 @@ func auditPatiently(ctx context.Context, srv *server, s *load.Storm, l *load.Lis
 	defer cancel()
 	for failures := 0; ; failures++ {
 		audit, err := s.Audit(ctx, srv.api, l, catchUpTimeout)
-		if err == nil || sleep(ctx, time.Second) != nil {
+		if err == nil || load.Sleep(ctx, time.Second) != nil {
 			return audit, failures, err
 		}
 	}
@@ -207,7 +207,7 @@ func cpuDuring(ctx context.Context, usedCPU func() time.Duration, from time.Time
 	}
 	clientBefore, _ := measure.ProcessCPU(os.Getpid())
 	serverBefore := usedCPU()
-	if sleep(ctx, d) != nil {
+	if load.Sleep(ctx, d) != nil {
 		return 0, 0
 	}
 	clientAfter, _ := measure.ProcessCPU(os.Getpid())

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/client"
 )
@@ -45,7 +46,7 @@ func createUser(ctx context.Context, srv *server, i int) error {
 		if !retryable || try == createAttempts {
 			return err
 		}
-		if err := sleep(ctx, createRetryDelay); err != nil {
+		if err := load.Sleep(ctx, createRetryDelay); err != nil {
 			return err
 		}
 	}

@@ -158,7 +158,7 @@ func (c *watchersCommand) openPolling(ctx context.Context, cache string) (*serve
 	if _, err := srv.admin.ChangeSettings(ctx, srv.settings.Version, client.SettingsPatch{Polling: new(true)}, "benchmark"); err != nil {
 		return nil, errors.Join(fmt.Errorf("turn polling on: %w", err), srv.close())
 	}
-	if err := sleep(ctx, time.Second); err != nil { // a new node refuses watchers until its first second has ended
+	if err := load.Sleep(ctx, time.Second); err != nil { // a new node refuses watchers until its first second has ended
 		return nil, errors.Join(err, srv.close())
 	}
 	return srv, nil

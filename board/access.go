@@ -29,7 +29,7 @@ type barrier int
 
 const (
 	needsNothing barrier = iota
-	needsSignIn          // which anybody can get
+	needsAccount         // which may be easy to get
 	needsRoomCode
 	needsApproval // by a host, or by the operator's sign-in service
 )
@@ -39,8 +39,8 @@ var audiences = map[Audience]struct {
 	barrier barrier
 	words   string
 }{
-	AudienceAnybody:            {needsSignIn, "anybody"},
-	AudienceAccounts:           {needsSignIn, "invited guests and people with an account"},
+	AudienceAnybody:            {needsNothing, "anybody"},
+	AudienceAccounts:           {needsAccount, "invited guests and people with an account"},
 	AudienceRoomCode:           {needsRoomCode, "invited guests, earlier visitors and people with the room code"},
 	AudienceAccountsWithCode:   {needsRoomCode, "invited guests, earlier players and account holders with the room code"},
 	AudienceInvitedAndVisitors: {needsApproval, "invited guests and earlier visitors"},
@@ -50,6 +50,7 @@ var audiences = map[Audience]struct {
 }
 
 // Access returns who may see the board, and who may paint. The room code is stored apart from the settings.
+// A private board that anybody could join needs a room code, even if the host has set none.
 func (s *Settings) Access(hasRoomCode bool) Access {
 	return Access{Private: s.Private, Players: s.audience(hasRoomCode)}
 }
@@ -69,20 +70,31 @@ func (s *Settings) audience(hasRoomCode bool) Audience {
 		return AudienceAccountsWithCode
 	case usesAccounts:
 		return AudienceAccounts
-	case hasRoomCode:
+	case hasRoomCode || s.Private:
 		return AudienceRoomCode
 	}
 	return AudienceAnybody
 }
+
+// PrivateByOperator reports whether the board is private, and only an operator may publish it.
+func (s *Settings) PrivateByOperator() bool { return s.Private && !s.PrivateByHost }
 
 // HasGuestList reports whether the setting InvitesOnly is on, in a sign-in mode in which it has an effect.
 func (a Access) HasGuestList() bool {
 	return a.Players == AudienceInvitedAndVisitors || a.Players == AudienceInvitedAndNamed
 }
 
-// ShutsOutAnonymous reports whether visitors without a name count as strangers, although they were signed in earlier.
+// NeedsRoomCode reports whether newcomers without an invite need the room code.
+func (a Access) NeedsRoomCode() bool {
+	return a.Players == AudienceRoomCode || a.Players == AudienceAccountsWithCode
+}
+
+// ShutsOutAnonymous reports whether a visitor without a name counts as a stranger, despite an earlier sign-in.
 // The board has no record of most such visitors, so a host could not sign them out one by one.
-func (a Access) ShutsOutAnonymous() bool { return a.Players == AudienceInvitedAndNamed }
+func (a Access) ShutsOutAnonymous(gaveRoomCode bool) bool {
+	lacksCode := a.Private && a.Players == AudienceRoomCode && !gaveRoomCode
+	return lacksCode || a.Players == AudienceInvitedAndNamed
+}
 
 // IsWiderThan reports whether a stranger needs less to see the board than with the other access.
 func (a Access) IsWiderThan(other Access) bool { return a.barrier() < other.barrier() }
@@ -101,10 +113,11 @@ func (a Access) String() string {
 		players = known.words
 	}
 	switch {
-	case a.Players == AudienceAnybody && a.Private:
-		return "Anybody can sign in, and can then see the board and paint."
-	case a.Players == AudienceAnybody:
+	case a.Players == AudienceAnybody: // a private board is no different if anybody can sign in
 		return "Everybody can see the board and paint."
+	case a.Players == AudienceRoomCode && a.Private:
+		return "Only invited guests, earlier players with a name and people with the room code " +
+			"can see the board and paint."
 	case a.Private:
 		return "Only " + players + " can see the board and paint."
 	}

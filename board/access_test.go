@@ -8,18 +8,19 @@ func TestAccess(t *testing.T) {
 		visitors       = AudienceInvitedAndVisitors
 		named          = AudienceInvitedAndNamed
 	)
-	// The columns are: no switch, a room code, a guest list on a public board, and a guest list on a private board.
-	for mode, want := range map[string][4]Audience{
-		"":         {AudienceAnybody, AudienceRoomCode, visitors, named},
-		"open":     {AudienceAnybody, AudienceRoomCode, visitors, named},
-		"accounts": {AudienceAccounts, accountAndCode, named, named},
-		"invite":   {AudienceInvited, AudienceInvited, AudienceInvited, AudienceInvited},
-		"jwt":      {AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal},
-		"proxy":    {AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal},
+	// The columns are: no switch; being private; a room code; a guest list on a public board, and on a private one.
+	for mode, want := range map[string][5]Audience{
+		"":         {AudienceAnybody, AudienceRoomCode, AudienceRoomCode, visitors, named},
+		"open":     {AudienceAnybody, AudienceRoomCode, AudienceRoomCode, visitors, named},
+		"accounts": {AudienceAccounts, AudienceAccounts, accountAndCode, named, named},
+		"invite":   {AudienceInvited, AudienceInvited, AudienceInvited, AudienceInvited, AudienceInvited},
+		"jwt":      {AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal},
+		"proxy":    {AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal, AudienceExternal},
 	} {
 		for _, either := range []bool{false, true} {
-			got := [4]Audience{
-				(&Settings{SignIn: mode, Private: either}).Access(false).Players,
+			got := [5]Audience{
+				(&Settings{SignIn: mode}).Access(false).Players,
+				(&Settings{SignIn: mode, Private: true}).Access(false).Players,
 				(&Settings{SignIn: mode, Private: either}).Access(true).Players,
 				(&Settings{SignIn: mode, InvitesOnly: true}).Access(either).Players,
 				(&Settings{SignIn: mode, InvitesOnly: true, Private: true}).Access(either).Players,
@@ -34,7 +35,7 @@ func TestAccess(t *testing.T) {
 func TestAccessIsOrderedByWhatAStrangerNeeds(t *testing.T) {
 	widestFirst := [][]Access{
 		{{false, AudienceAnybody}, {false, AudienceInvited}},
-		{{true, AudienceAnybody}, {true, AudienceAccounts}},
+		{{true, AudienceAccounts}},
 		{{true, AudienceRoomCode}, {true, AudienceAccountsWithCode}},
 		{{true, AudienceInvitedAndNamed}, {true, AudienceInvited}, {true, AudienceExternal}},
 	}
@@ -49,6 +50,20 @@ func TestAccessIsOrderedByWhatAStrangerNeeds(t *testing.T) {
 			if got := a.IsWiderThan(b); got != (ranks[a] < ranks[b]) {
 				t.Errorf("%q is wider than %q: got %t", a, b, got)
 			}
+		}
+	}
+}
+
+// The status of an older node can describe a private board without a lock.
+func TestAccessInWords(t *testing.T) {
+	for access, want := range map[Access]string{
+		{false, AudienceAnybody}: "Everybody can see the board and paint.",
+		{true, AudienceAnybody}:  "Everybody can see the board and paint.",
+		{false, AudienceInvited}: "Everybody can see the board, but only invited guests can paint.",
+		{true, AudienceInvited}:  "Only invited guests can see the board and paint.",
+	} {
+		if got := access.String(); got != want {
+			t.Errorf("%s, private %t: got %q, want %q", access.Players, access.Private, got, want)
 		}
 	}
 }

@@ -30,6 +30,8 @@ type Job struct {
 	Removal string `json:"removal,omitempty"`
 	// Stamp is the ID under which a stamp's colours are stored.
 	Stamp string `json:"stamp,omitempty"`
+	// Waits is true if a stamp has left out tiles outside the open area. The job runs again when they open.
+	Waits bool `json:"waits,omitempty"`
 }
 
 // JobUsersMax is how many users a rollback may name; more are refused.

@@ -63,11 +63,13 @@ type PainterGroup struct {
 type PaintersQuery struct {
 	Rect    Rect
 	SinceMs int64
-	UntilMs int64  // placements after this time are left out; 0 for none
-	Search  string // a part of the name, in any case
-	Network string // the ID of a group
-	Offset  int    // people to skip
-	Limit   int    // 0 means PaintersMax
+	UntilMs int64 // placements after this time are left out; 0 for none
+	// AsOfUntil counts the tiles that were visible at UntilMs, and not now. That saves reading the later history.
+	AsOfUntil bool
+	Search    string // a part of the name, in any case
+	Network   string // the ID of a group
+	Offset    int    // people to skip
+	Limit     int    // 0 means PaintersMax
 
 	Colour *Colour // only placements of this colour count; nil for all
 	// JoinedSinceMs and JoinedUntilMs select people by Painter.ArrivedMs; 0 sets no limit.

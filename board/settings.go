@@ -37,7 +37,7 @@ type PaletteEntry struct {
 }
 
 // Settings is the board's configuration, stored as one versioned document. Operators change it while the board runs. The program itself sets
-// Version, State, SignIn, OpensMs, ClosesMs and EndsMs.
+// Version, State, SignIn, PrivateByHost, OpensMs, ClosesMs and EndsMs.
 type Settings struct {
 	Version      uint64         `json:"version"`
 	Width        int            `json:"width"`       // tiles
@@ -93,6 +93,8 @@ type Settings struct {
 	SignIn string `json:"sign_in,omitempty"`
 	// Private hides the board from everybody who is not signed in.
 	Private bool `json:"private,omitempty"`
+	// PrivateByHost says that a host has made the board private, and so may publish it again.
+	PrivateByHost bool `json:"private_by_host,omitempty"`
 	// KeepNames reserves each name for its first user, if SignIn is "open". Without it, several people can use one name.
 	KeepNames bool `json:"keep_names,omitempty"`
 	// NewcomerWaitMs is how long a new identity waits before its first tile, 0 to 24 h. Invited guests do not wait.
@@ -192,7 +194,7 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 // It lists the board outside the open area as protected, for clients that do not know open areas.
 func (s *Settings) Public() Settings {
 	public := *s
-	public.Plan, public.SignIn = nil, ""
+	public.Plan, public.SignIn, public.PrivateByHost = nil, "", false
 	public.Protected = append(slices.Clip(s.Protected), s.outsideOpenArea()...)
 	for _, f := range SettingFields {
 		if f.Private {

@@ -57,7 +57,7 @@ var SettingFields = []SettingField{
 
 	{Name: "groups_off", Label: "groups off", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "saved_turns", Label: "saved turns", Kind: SettingCount, Max: SavedTurnsMax, Zero: "1", Role: RoleHost, KeepIfOmitted: true},
-	{Name: "private", Label: "private", Kind: SettingSwitch, Private: true, KeepIfOmitted: true},
+	{Name: "private", Label: "private", Kind: SettingSwitch, Role: RoleHost, KeepIfOmitted: true},
 	{Name: "keep_names", Label: "keep names", Kind: SettingSwitch, Role: RoleHost, Private: true, KeepIfOmitted: true},
 	{
 		Name: "invites_only", Label: "invites only", Kind: SettingSwitch,

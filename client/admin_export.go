@@ -19,9 +19,11 @@ type ExportQuery struct {
 	FromMs int64       // placements at this time or later, Unix milliseconds
 	ToMs   int64       // before this time; 0: all
 	Rect   *board.Rect // nil: everywhere
+	Scale  int         // for a picture: the side of a tile in pixels; 0 means 1
 	Names  bool        // export real names instead of pseudonyms
 	Key    []byte      // key for the pseudonyms; empty: the node picks a random one
 	Public bool        // leave out hidden events, tiles that never opened, and what was rolled back
+	Whole  bool        // keep those in a png too. Without Public, csv and ndjson always keep them
 }
 
 // Export streams an export to w and returns the number of placements (0 for a picture). After an error, the output may
@@ -31,11 +33,16 @@ func (a *Admin) Export(ctx context.Context, q ExportQuery, w io.Writer) (int64, 
 	if r := q.Rect; r != nil {
 		query.Set("rect", fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height))
 	}
+	if q.Scale != 0 {
+		query.Set("scale", strconv.Itoa(q.Scale))
+	}
 	if q.Names {
 		query.Set("names", "1")
 	}
 	if q.Public {
 		query.Set("public", "1")
+	} else if q.Whole {
+		query.Set("public", "0")
 	}
 	header := a.header()
 	if len(q.Key) > 0 {

@@ -74,6 +74,7 @@ func (s *Session) attach(conn *websocket.Conn, hello *wire.Hello) {
 	s.conn, s.connID, s.moveAt = conn, s.connID+1, time.Time{}
 	s.hello, s.gotHello, s.settings = *hello, true, hello.Settings
 	s.stats.Connects++
+	missed := now.Sub(s.heardAt)
 	s.turn.hello(hello, now)
 	if s.pending != nil {
 		s.pending.connected(epochChanged)
@@ -83,7 +84,7 @@ func (s *Session) attach(conn *websocket.Conn, hello *wire.Hello) {
 		f(hello)
 	}
 	if s.sync != nil {
-		_ = s.withSyncer(func(y *syncer) { y.hello(hello) })
+		_ = s.withSyncer(func(y *syncer) { y.hello(hello, missed) })
 		return
 	}
 	s.mu.Lock()

@@ -24,6 +24,7 @@ func (a *Admin) People(ctx context.Context, search, page string) (PeoplePage, er
 type PersonChanged struct {
 	User        board.UserID `json:"user"`
 	DisplayName board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
+	NameStays   bool         `json:"name_stays,omitempty"`   // the erasure has only hidden a name: the store and its backups keep it
 }
 
 type personRequest struct {

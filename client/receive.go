@@ -13,6 +13,7 @@ import (
 // receive handles one message and must not retain b. An error ends the connection.
 func (s *Session) receive(b []byte) error {
 	s.mu.Lock()
+	s.heardAt = time.Now()
 	s.stats.Messages++
 	s.stats.Bytes += uint64(len(b))
 	isFrame := wire.IsFrame(b)

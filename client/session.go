@@ -43,6 +43,7 @@ type Session struct {
 	gotHello    bool
 	settings    board.Settings
 	online      uint64
+	heardAt     time.Time // when the last message after a Hello arrived
 	turn        turnState
 	pending     *pendingPlace
 	sync        *syncer   // nil without a mirror and without Hooks.OnSection

@@ -2,6 +2,7 @@ package client
 
 import (
 	"slices"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -20,9 +21,10 @@ type syncer struct {
 
 	pendingBases int // Subscribes without an answer
 	resuming     bool
-	positioned   bool // the sequence at which each chunk's next frame starts is known, so frames can be applied
-	loading      bool // the board is being fetched
-	unbuffered   bool // while loading: the buffer was full, frames go straight to the mirror
+	helloTick    uint64 // after a resume from a time, the mirror must reach this tick to be current; otherwise 0
+	positioned   bool   // the sequence at which each chunk's next frame starts is known, so frames can be applied
+	loading      bool   // the board is being fetched
+	unbuffered   bool   // while loading: the buffer was full, frames go straight to the mirror
 	buffer       []buffered
 	bufferSize   int
 	hashQueue    []wire.ChunkRect // GetHashes to send; the first is in flight when hashesSent
@@ -72,12 +74,14 @@ func (y *syncer) state() State {
 		return StateLoading
 	case y.mirror.needsRepair > 0 || y.mirror.requested > 0 || y.mirror.unknown > 0 || y.hashesSent:
 		return StateRepairing
+	case y.mirror.tick < y.helloTick: // the missed frames are still arriving
+		return StateRepairing
 	}
 	return StateLive
 }
 
-// hello begins a connection.
-func (y *syncer) hello(h *wire.Hello) {
+// hello begins a connection. missed is the time since the last message of the previous connection.
+func (y *syncer) hello(h *wire.Hello, missed time.Duration) {
 	sameEpoch := y.mirror != nil && y.mirror.Epoch() == h.Epoch
 	// Missed settings may have shrunk and regrown the board, which frames do not show. So resume only under the same
 	// version.
@@ -88,13 +92,18 @@ func (y *syncer) hello(h *wire.Hello) {
 	} else if h.Settings.Version > y.mirror.settings.Version {
 		y.mirror.ApplySettings(&h.Settings)
 	}
-	var resume *wire.Resume
-	if y.positioned {
-		resume = &wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: y.mirror.ResumeTick()}
+	y.connected, y.incarnation, y.helloTick = true, h.Incarnation, 0
+	if !y.maySubscribe() {
+		return
 	}
-	y.connected, y.incarnation = true, h.Incarnation
-	if y.maySubscribe() {
-		y.subscribe(resume)
+	switch {
+	case y.positioned:
+		y.subscribe(&wire.Resume{Epoch: h.Epoch, Incarnation: h.Incarnation, Tick: y.mirror.ResumeTick()})
+	case y.whole && y.mirror.loaded:
+		y.subscribe(wire.ResumeAfter(h.Epoch, uint64(missed.Milliseconds())))
+		y.helloTick = h.Tick
+	default:
+		y.subscribe(nil)
 	}
 }
 
@@ -117,7 +126,7 @@ func (y *syncer) watch(whole bool, rect wire.ChunkRect) {
 
 func (y *syncer) subscribe(resume *wire.Resume) {
 	y.pendingBases++
-	y.resuming = resume != nil
+	y.resuming = resume != nil && y.positioned // a resume from a time gets an ordinary Base
 	y.unanswered = 0
 	y.hashQueue = nil
 	y.actions.send = append(y.actions.send, &wire.Subscribe{Whole: y.whole, Chunks: y.rect, Resume: resume})

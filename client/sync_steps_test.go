@@ -2,6 +2,7 @@ package client
 
 import (
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -35,7 +36,7 @@ func sent[T wire.ClientMessage](t *testing.T, y *syncer) T {
 func liveSyncer(t *testing.T) *syncer {
 	t.Helper()
 	y := &syncer{whole: true}
-	y.hello(helloOf(1, 1, tinySettings))
+	y.hello(helloOf(1, 1, tinySettings), 0)
 	if m := sent[*wire.Subscribe](t, y); m.Resume != nil || !m.Whole {
 		t.Fatalf("subscribes %+v", m)
 	}
@@ -44,6 +45,28 @@ func liveSyncer(t *testing.T) *syncer {
 		t.Fatalf("an empty board needs nothing: %+v, %s", a, y.state())
 	}
 	return y
+}
+
+// A program that waits for StateLive must not read a board from before the outage.
+func TestSyncCatchesUpOnAnotherNode(t *testing.T) {
+	y := liveSyncer(t)
+	_ = y.frame(frameOf(11, runOf(0, 1)))
+	y.disconnected()
+	hello := helloOf(1, 2, tinySettings)
+	hello.Tick = 52
+	y.hello(hello, 7*time.Second)
+	if m := sent[*wire.Subscribe](t, y); m.Resume == nil || *m.Resume != *wire.ResumeAfter(1, 7000) {
+		t.Fatalf("resume %+v, want one after 7 s", m.Resume)
+	}
+	y.base(&wire.Base{Tick: 50})
+	_ = y.frame(frameOf(51, runOf(0, 1))) // the mirror has this placement already
+	if y.state() != StateRepairing {
+		t.Errorf("state %s before the last missed frame", y.state())
+	}
+	_ = y.frame(frameOf(52, runOf(0, 2)))
+	if got, _ := y.mirror.Tile(board.Point{}); got != 2 || y.state() != StateLive || y.repairs != 0 {
+		t.Errorf("tile %d, state %s, %d repairs; want tile 2, live and no repair", got, y.state(), y.repairs)
+	}
 }
 
 func TestSyncResume(t *testing.T) {
@@ -78,9 +101,9 @@ func TestSyncResume(t *testing.T) {
 				c.before(y)
 			}
 			y.disconnected()
-			y.hello(c.hello)
+			y.hello(c.hello, 0)
 			m := sent[*wire.Subscribe](t, y)
-			if c.resume != (m.Resume != nil) {
+			if fromTick := m.Resume != nil && m.Resume.Incarnation != 0; c.resume != fromTick {
 				t.Fatalf("resume %+v", m.Resume)
 			}
 			if c.resume && *m.Resume != (wire.Resume{Epoch: 1, Incarnation: 1, Tick: 10}) {
@@ -124,7 +147,7 @@ func TestSyncBuffer(t *testing.T) {
 	}
 	b.publish()
 	y := &syncer{whole: true}
-	y.hello(helloOf(1, 1, b.settings))
+	y.hello(helloOf(1, 1, b.settings), 0)
 	y.takeActions()
 	base := &wire.Base{Tick: b.tick}
 	for _, id := range b.chunks() {
@@ -160,11 +183,11 @@ func TestSyncDropsBufferOnDisconnect(t *testing.T) {
 	for i := range 25 {
 		base.Chunks = append(base.Chunks, wire.ChunkAt{Chunk: board.NewChunkID(i%5, i/5), Sequence: 1})
 	}
-	y.hello(helloOf(1, 1, s))
+	y.hello(helloOf(1, 1, s), 0)
 	y.base(base)
 	_ = y.frame(frameOf(11, runOf(0, 1)))
 	y.disconnected()
-	y.hello(helloOf(1, 2, s))
+	y.hello(helloOf(1, 2, s), 0)
 	base.Tick = 3
 	y.base(base)
 	if err := y.body(bodyOf(1, setOf(0, 1, 7))); err != nil {
@@ -180,7 +203,7 @@ func TestSyncRepairs(t *testing.T) {
 	y := &syncer{rect: wire.ChunkRect{Cols: 16, Rows: 15}}
 	s := board.DefaultSettings()
 	s.Width, s.Height = 3000, 3000 // too large to be fetched
-	y.hello(helloOf(1, 1, s))
+	y.hello(helloOf(1, 1, s), 0)
 	y.takeActions()
 	base := &wire.Base{Tick: 10}
 	for row := range 15 {
@@ -214,7 +237,7 @@ func TestSyncRepairs(t *testing.T) {
 // TestSyncUnansweredRequest: a request that is unanswered for more than two heartbeats closes the connection.
 func TestSyncUnansweredRequest(t *testing.T) {
 	y := &syncer{whole: true}
-	y.hello(helloOf(1, 1, tinySettings))
+	y.hello(helloOf(1, 1, tinySettings), 0)
 	y.takeActions()
 	for i := range 3 {
 		if a := y.takeActions(); a.closeReason != "" {

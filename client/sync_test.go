@@ -54,7 +54,7 @@ func (l *link) connect() {
 	if l.y.connected {
 		return
 	}
-	l.y.hello(l.s.hello())
+	l.y.hello(l.s.hello(), 0)
 	l.performActions()
 }
 

@@ -13,7 +13,7 @@ info:
     A stranger's browser that opens another page than the index is redirected there.
     Pages of `--allowed-origins` get CORS headers and preflights, as bots.md describes.
     In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
-    "Counts as ten requests" refers to the rate limit per address (bots.md).
+    A "costly" request is charged to the budget of its address, and gets 429 rate once that is used up (bots.md).
     Each node counts the rate limits by itself, except the limit of reports.
     The routes of the desk and of operators see every change that any node has confirmed (cluster-reference.md).
 
@@ -59,8 +59,8 @@ paths:
       summary: The board as a picture
       description: >-
         The whole board is rendered at most once a second. Above 4,000,000 tiles it is scaled down.
-        Any other view counts as twenty requests, has no ETag, and may be cached for four seconds. The node draws one of them at a time,
-        and answers 503 busy if eight wait. It ignores other parameters than rect and shrink, so a cache's key needs only these two.
+        Any other view is costly unless cached, has no ETag, and may be cached for four seconds. The node draws one of them at a time,
+        and answers 503 busy if eight of your address wait. It ignores other parameters than rect and shrink, so a cache's key needs only these two.
       parameters:
         - {$ref: "#/components/parameters/ViewRect"}
         - {$ref: "#/components/parameters/Shrink"}
@@ -70,7 +70,7 @@ paths:
           description: The picture.
           headers:
             ETag: {schema: {type: string, pattern: '^"[^"]+"$'}}
-            Cache-Control: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "public, max-age=4", "private, no-cache"]}}
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=1, stale-while-revalidate=30", "public, max-age=4", "private, no-cache", "private, no-store"]}}
             Placed-Shrink: {$ref: "#/components/headers/Shrink"}
           content:
             image/png: {schema: {$ref: "#/components/schemas/Bytes"}}
@@ -119,7 +119,7 @@ paths:
       summary: The event's rules, links, logo or icon
       description: >-
         Only what the current settings name; any other ID gets 404. The icon is the logo in a square of 192 pixels, and has the logo's ID.
-        Caches may keep the answer, because other content has another ID.
+        Browsers may keep the answer, because other content has another ID. Shared caches keep it for a minute.
       parameters:
         - {name: kind, in: path, required: true, schema: {type: string, enum: [rules, links, logo, icon]}}
         - {name: id, in: path, required: true, schema: {type: string}, description: "rules_id, links_id or logo_id of the settings."}
@@ -157,7 +157,7 @@ paths:
       operationId: getPreview
       summary: The picture in a link's preview
       description: >-
-        The board around a tile, at most 1200x630 pixels. Counts as twenty requests. The node draws one at a time.
+        The board around a tile, at most 1200x630 pixels. Costly unless cached. The node draws one at a time.
         Requests for up to 32 other previews wait, for at most five seconds; further ones get 503 busy.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0}}
@@ -243,6 +243,7 @@ paths:
       tags: [board]
       operationId: getTile
       summary: Who placed a tile, and when
+      description: Costly.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
         - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
@@ -258,7 +259,7 @@ paths:
       tags: [board]
       operationId: getTileHistory
       summary: A tile's placements, newest first
-      description: Leaves out what was rolled back, and what rollbacks wrote. Counts as ten requests.
+      description: Leaves out what was rolled back, and what rollbacks wrote. Costly.
       parameters:
         - {name: x, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
         - {name: y, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 9999}}
@@ -272,7 +273,7 @@ paths:
       tags: [board]
       operationId: getUserHistory
       summary: A user's placements, newest first
-      description: Leaves out what was rolled back. Counts as ten requests.
+      description: Leaves out what was rolled back. Costly.
       parameters:
         - {name: user, in: path, required: true, schema: {$ref: "#/components/schemas/UserName"}}
         - {$ref: "#/components/parameters/Page"}
@@ -304,7 +305,7 @@ paths:
       description: Fails like /api/v1/rankings.
       security: [{cookie: []}, {token: []}]
       parameters:
-        - {name: tiles, in: query, description: Adds the positions of my standing tiles. Counts as ten requests., schema: {const: "1"}}
+        - {name: tiles, in: query, description: Adds the positions of my standing tiles., schema: {const: "1"}}
       responses:
         "200":
           description: The scores.
@@ -316,7 +317,7 @@ paths:
       tags: [board]
       operationId: getPast
       summary: The time range of the board's history
-      description: The times of the first and last placements. Counts as twenty requests.
+      description: The times of the first and last placements. Costly unless cached.
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
       responses:
@@ -334,7 +335,7 @@ paths:
       summary: The times of the past boards for a film
       description: >-
         Up to 17 whole seconds, with about as many public placements from each to the next. A film shows their boards, and ends with
-        the present one. Counts as twenty requests.
+        the present one. Costly unless cached.
       parameters:
         - {name: epoch, in: path, required: true, description: The epoch from /api/v1/config. Any other gets 404., schema: {type: string}}
         - {name: fine, in: query, description: Asks for up to 65 times. The page's history stops at them., schema: {const: "1"}}
@@ -352,7 +353,7 @@ paths:
       operationId: getPastBoard
       summary: The board at a time, packed
       description: >-
-        Shows each tile's last placement up to that time, without those that were rolled back. Counts as twenty requests.
+        Shows each tile's last placement up to that time, without those that were rolled back. Costly unless cached.
         The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag if it changes the picture.
         The node answers 503 busy with a retry hint if 32 other past boards are waiting, or if this one takes more than 5 s.
         With rect, the body has only the chunks in that area. With shrink, it holds the scaled-down board, with that board's size and chunks.
@@ -379,7 +380,7 @@ paths:
       operationId: getPastBoardPng
       summary: The board at a time as a picture
       description: >-
-        Shows each tile's last placement up to that time, without those that were rolled back. Counts as twenty requests.
+        Shows each tile's last placement up to that time, without those that were rolled back. Costly unless cached.
         The response has an ETag once no placement from that time can be pending. A rollback or an undo changes the ETag if it changes the picture.
         The node answers 503 busy with a retry hint if 32 other past boards are waiting, or if this one takes more than 5 s.
       parameters:
@@ -404,8 +405,8 @@ paths:
       operationId: getHeat
       summary: A heat map of recent placements
       description: >-
-        Each pixel counts the placements on its tiles. Busier pixels are brighter, and untouched ones are transparent. Counts as twenty requests.
-        The node computes one heat map at a time; requests for others get 503 busy.
+        Each pixel counts the placements on its tiles. Busier pixels are brighter, and untouched ones are transparent. Costly unless cached.
+        The node computes one heat map at a time, and answers 503 busy if two of your address wait.
       parameters:
         - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 1440, default: 60}}
         - {$ref: "#/components/parameters/ViewRect"}
@@ -495,7 +496,7 @@ paths:
       summary: Every placement, as server-sent events
       description: >-
         Each event has no name, an `id`, and one `data` line with a HistoryItem. An `id` without data comes first, and at least every five seconds.
-        Any node resumes after an `id`, without a gap or a repeat. What was rolled back is left out. Counts as ten requests.
+        Any node resumes after an `id`, without a gap or a repeat. What was rolled back is left out. Reading the past is costly.
         Problems: 400 event_id, 410 other_board, 429 streams, and 503 while the node cannot read the events. docs/events.md has the details.
       parameters:
         - {name: rect, in: query, description: "Only placements in this area: x,y,width,height.", schema: {type: string}}
@@ -553,7 +554,7 @@ paths:
       tags: [people]
       operationId: postAnonymous
       summary: Get an anonymous identity
-      description: A signed-in caller keeps their identity. Each address and network has a quota of new identities (429 sign_ins). A closed network gets none (403 network).
+      description: A signed-in caller keeps their identity. So does an earlier visitor who sends the room code of a private board. Each address and network has a quota of new identities (429 sign_ins). A closed network gets none (403 network).
       parameters: [{$ref: "#/components/parameters/Room"}, {$ref: "#/components/parameters/Captcha"}]
       responses:
         "200": {$ref: "#/components/responses/SignedIn"}
@@ -636,6 +637,7 @@ paths:
                   display_name: {$ref: "#/components/schemas/DisplayName"}
                   anonymous: {type: boolean}
                   link: {type: string}
+                  name_stays: {type: boolean, description: "An erasure would only hide the caller's name: the store and its backups would keep it."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/link/replace:
     post:
@@ -670,12 +672,33 @@ paths:
       responses:
         "204": {description: The caller is erased and signed out.}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/projector:
+    post:
+      tags: [people]
+      operationId: postProjector
+      summary: Let this browser watch a private board
+      description: >-
+        The pass is `projector_pass` from the desk's route for the room code. It signs nobody in, so it cannot paint.
+        It ends when its host gets a new link or loses the role. An invalid pass gets 403 invite.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [pass]
+              additionalProperties: false
+              properties:
+                pass: {type: string}
+      responses:
+        "204": {description: The browser has the pass in a cookie.}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/qr:
     post:
       tags: [people]
       operationId: postQR
       summary: Draw a QR code
-      description: "It counts as 50 requests."
+      description: "Costly."
       requestBody:
         required: true
         content:
@@ -999,7 +1022,7 @@ paths:
       tags: [groups]
       operationId: getDirectory
       summary: The listed groups, those with the most followers first
-      description: A page has twelve groups, and may be ten seconds old. Counts as twenty requests.
+      description: A page has twelve groups, and may be ten seconds old. Costly unless cached.
       parameters:
         - {name: search, in: query, description: "Only groups with this text in their name, in any letter case. At most 200 bytes.", schema: {type: string}}
         - {name: page, in: query, description: A page after the last one is empty., schema: {type: integer, minimum: 1, maximum: 10000, default: 1}}
@@ -1182,7 +1205,7 @@ paths:
       operationId: getTemplatePicture
       summary: A template's picture
       description: >-
-        Only pictures that the group's templates have now; any other ID gets 404. Caches may keep the answer for ten minutes.
+        Only pictures that the group's templates have now; any other ID gets 404. Browsers may keep the answer for ten minutes, and shared caches for one.
       parameters:
         - {name: picture, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/IfNoneMatch"}
@@ -1200,7 +1223,7 @@ paths:
       tags: [groups]
       operationId: getGroupPreview
       summary: The picture in the preview of a group's link
-      description: A template in 1200x630 pixels. Only pictures that the group's templates have now; any other ID gets 404. Counts as twenty requests.
+      description: A template in 1200x630 pixels. Only pictures that the group's templates have now; any other ID gets 404. Costly unless cached.
       parameters:
         - {name: picture, in: path, required: true, schema: {type: string}}
       responses:
@@ -1432,7 +1455,7 @@ paths:
       tags: [operators]
       operationId: adminParseGuestList
       summary: Read the names in a pasted list or table
-      description: Nothing changes. A list that is unclear, or has more than 250 names, gets 400.
+      description: Nothing changes. A list gets 400 if a line but the headings would be left out, or if it has more than 250 names.
       security: [{admin: []}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ListText"}}}}
       responses:
@@ -1479,7 +1502,7 @@ paths:
       tags: [operators]
       operationId: adminPreviewBlockedWords
       summary: Show the words in a pasted list, and try a name against them
-      description: Nothing changes. A list with more than 20,000 words gets 413.
+      description: Nothing changes. A list with more than 20,000 words gets 413, and one with more than 1,000 unusable entries gets 400.
       security: [{admin: []}]
       requestBody:
         required: true
@@ -1714,7 +1737,7 @@ paths:
       tags: [operators]
       operationId: adminPostRoom
       summary: Make a new room code, or turn it off
-      description: "Only with auth open or accounts; otherwise 409 refused. Nobody is signed out."
+      description: "Nobody is signed out. The answer is 409 refused without auth open or accounts, or if a private board would lose its only lock."
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -2550,7 +2573,7 @@ paths:
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
         - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
-        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does.", schema: {type: boolean, default: false}}
+        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does, a png does by default, and csv and ndjson do not.", schema: {type: boolean}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:
         "200":
@@ -2706,7 +2729,7 @@ paths:
       tags: [desk]
       operationId: deskParseGuestList
       summary: Read the names in a pasted list or table (host)
-      description: Nothing changes. A list that is unclear, or has more than 250 names, gets 400.
+      description: Nothing changes. A list gets 400 if a line but the headings would be left out, or if it has more than 250 names.
       security: [{cookie: []}, {token: []}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ListText"}}}}
       responses:
@@ -2749,7 +2772,7 @@ paths:
       tags: [desk]
       operationId: deskPreviewBlockedWords
       summary: Show the words in a pasted list, and try a name against them (host)
-      description: Nothing changes. A list with more than 20,000 words gets 413.
+      description: Nothing changes. A list with more than 20,000 words gets 413, and one with more than 1,000 unusable entries gets 400.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -2962,7 +2985,7 @@ paths:
       tags: [desk]
       operationId: deskPostRoom
       summary: Make a new room code, or turn it off (host)
-      description: "Only with auth open or accounts; otherwise 409 refused. Nobody is signed out."
+      description: "Nobody is signed out. The answer is 409 refused without auth open or accounts, or if a private board would lose its only lock."
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -3546,7 +3569,7 @@ paths:
         - {name: rect, in: query, description: "X,Y,WIDTH,HEIGHT", schema: {type: string}}
         - {name: scale, in: query, description: "For png and gif, the side of a tile in pixels. An enlarged image has at most 4,096 pixels a side.", schema: {type: integer, minimum: 1, default: 1}}
         - {name: names, in: query, description: Export real names instead of hashes., schema: {type: boolean, default: false}}
-        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does.", schema: {type: boolean, default: false}}
+        - {name: public, in: query, description: "Leave out hidden events, tiles that never opened, and what was rolled back. A gif always does, a png does by default, and csv and ndjson do not.", schema: {type: boolean}}
         - {name: Placed-Pseudonym-Key, in: header, description: "Key of the hashes in hexadecimal, at least 16 bytes; otherwise a random one.", schema: {type: string}}
       responses:
         "200":
@@ -3647,6 +3670,7 @@ components:
             properties:
               code: {type: string}
               link: {type: string}
+              projector_pass: {type: string, description: Only for a host who has a personal link. See /api/v1/projector.}
     Group:
       description: The group.
       content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
@@ -3715,6 +3739,7 @@ components:
             properties:
               user: {$ref: "#/components/schemas/UserName"}
               display_name: {$ref: "#/components/schemas/DisplayName"}
+              name_stays: {type: boolean, description: "After an erasure: a name is only hidden, and the store and its backups keep it."}
     NewLink:
       description: The player's new entry, with its link.
       content:
@@ -3856,7 +3881,16 @@ components:
     SettingLinksID: {type: string, description: The same for the links.}
     SettingLogoID: {type: string, description: The same for the logo.}
     SettingBlockedWordsID: {type: string, description: "The attachment with the words that players may not use in names. Such a name gets 422 name_blocked."}
-    SettingInvitesOnly: {type: boolean, description: "New players need an invite, also with auth open or accounts. Others get 403 auth."}
+    SettingPrivate:
+      type: boolean
+      description: >-
+        Only people who are signed in see the board. If nothing else keeps strangers out, newcomers need a room code.
+        A host cannot plan this setting, or publish a board that an operator has made private.
+    SettingInvitesOnly:
+      type: boolean
+      description: >-
+        New players need an invite, also with auth open or accounts. Others get 403 auth.
+        A host's patch that turns this on also makes the board private, unless it sets `private` too.
     SettingCaptcha: {type: boolean, description: "Newcomers must solve a captcha. A node without keys for it refuses to turn it on, with 409 refused."}
     SettingRankingsOff: {type: boolean, description: The host has turned rankings off.}
     SettingCurtain: {type: boolean, description: Projectors hide the board and the ending.}
@@ -3896,6 +3930,7 @@ components:
         curtain: {$ref: "#/components/schemas/SettingCurtain"}
         projector_names_off: {$ref: "#/components/schemas/SettingProjectorNamesOff"}
         polling: {$ref: "#/components/schemas/SettingPolling"}
+        private: {type: boolean, description: Only people who are signed in see the board.}
         groups_off: {$ref: "#/components/schemas/SettingGroupsOff"}
         pinned_group: {$ref: "#/components/schemas/SettingPinnedGroup"}
         open_area: {$ref: "#/components/schemas/SettingOpenArea"}
@@ -3940,7 +3975,8 @@ components:
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
         players_per_address: {$ref: "#/components/schemas/SettingPlayersPerAddress"}
-        private: {type: boolean, description: Only people who are signed in see the board.}
+        private: {$ref: "#/components/schemas/SettingPrivate"}
+        private_by_host: {type: boolean, description: "A host has made the board private, and so may publish it. Read-only."}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         captcha: {$ref: "#/components/schemas/SettingCaptcha"}
@@ -3980,7 +4016,7 @@ components:
         requests_per_second: {$ref: "#/components/schemas/AddressLimit"}
         sign_ins_per_hour: {$ref: "#/components/schemas/AddressLimit"}
         players_per_address: {$ref: "#/components/schemas/SettingPlayersPerAddress"}
-        private: {type: boolean, description: Only people who are signed in see the board.}
+        private: {$ref: "#/components/schemas/SettingPrivate"}
         keep_names: {type: boolean, description: "With open sign-in, a name belongs to whoever takes it first."}
         newcomer_wait_ms: {type: integer, format: int64, minimum: 0, maximum: 86400000, description: How long a new identity waits before its first tile.}
         captcha: {$ref: "#/components/schemas/SettingCaptcha"}
@@ -4077,7 +4113,7 @@ components:
         columns:
           type: array
           items: {$ref: "#/components/schemas/PastedColumn"}
-          description: The columns of a table. Without it, the headings decide. If they do not, no column is chosen.
+          description: The columns of a table. Without it, the headings in the first line decide. If they do not, no column is chosen.
     GuestsPreview:
       type: object
       required: [guests, left_out]
@@ -4162,7 +4198,7 @@ components:
       properties:
         line: {type: integer}
         text: {type: string}
-        reason: {type: string, enum: [heading, long, not_a_word]}
+        reason: {type: string, enum: [heading, long, not_a_word, syntax]}
     BlockedName:
       type: object
       required: [kind, name, word]
@@ -4446,6 +4482,7 @@ components:
         removal: {type: string, description: "The ID of the removal that started the job, or that of a larger undo."}
         undoes: {type: string, description: "For an undo, the ID of the reverted job."}
         stamp: {type: string, description: "For a stamp, the ID under which its colours are stored."}
+        waits: {type: boolean, description: "A stamp has left out tiles outside the open area. The job runs again when they open, unless it is undone or its event has ended."}
         at_ms: {type: integer, format: int64}
         ends_event: {type: integer, description: The number of the event that this clear ends. Nothing can undo it.}
         charged: {type: integer, description: Tiles added to the outbox so far.}
@@ -4562,7 +4599,7 @@ components:
         people: {type: array, items: {$ref: "#/components/schemas/Painter"}, description: At most 5000.}
         more: {type: boolean, description: The crowd has more people than are listed.}
         spared: {type: integer, description: "For a network, how many of its people are left out, because they have reported the tile or repaired the picture."}
-        painters: {type: integer, description: "For a network, how many people have painted on the board since then. Otherwise 0."}
+        painters: {type: integer, description: "For a network, how many people have painted on the board since then, until at most three hours after the placement. Otherwise 0."}
         group: {$ref: "#/components/schemas/PainterGroup"}
     Activity:
       type: object

@@ -11,23 +11,24 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// OfTile returns up to limit placements of a tile, newest first, and the cursor of the next page.
-// The page at a given cursor never changes. The error wraps board.ErrCursor if the cursor is not of this history.
+// OfTile returns the history of a tile. Each call of the result returns up to limit placements, newest first, and the
+// cursor of the next page. The page at a given cursor never changes.
+// The error wraps board.ErrCursor if the cursor is not of this history. The result is not safe for concurrent use.
 //
-// It costs one read of the journal for each placement.
-func OfTile(
-	ctx context.Context, st store.Journals, at board.Point, from board.HistoryCursor, limit int,
-) ([]board.Placement, board.HistoryCursor, error) {
+// It costs one read of the journal for each commit, even if a commit spans several pages.
+func OfTile(ctx context.Context, st store.Journals, at board.Point) Pages {
 	tileChain := chain{
 		contains: func(p *board.Placement) bool { return p.Point() == at },
 		previous: func(p *board.Placement) board.CommitRef {
 			return board.CommitRef{Block: at.Block(), Version: p.PreviousVersion}
 		},
 	}
-	return tileChain.readPage(ctx, st, from, limit)
+	return func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
+		return tileChain.readPage(ctx, st, from, limit)
+	}
 }
 
-// OfUser is like OfTile, for a user's own and imported placements.
+// OfUser reads one page of a user's own and imported placements, as the result of OfTile does for a tile.
 func OfUser(
 	ctx context.Context, st store.Journals, user board.UserID, from board.HistoryCursor, limit int,
 ) ([]board.Placement, board.HistoryCursor, error) {
@@ -42,39 +43,37 @@ func OfUser(
 type chain struct {
 	contains func(*board.Placement) bool
 	previous func(*board.Placement) board.CommitRef
+
+	commit store.BlockCommit // the one that was read last
+	loaded board.CommitRef   // identifies commit, so that it is not read twice
 }
 
 // readPage follows the chain from a cursor. It returns up to limit placements, and the cursor after them.
 func (c *chain) readPage(
 	ctx context.Context, st store.Journals, cursor board.HistoryCursor, limit int,
 ) ([]board.Placement, board.HistoryCursor, error) {
-	var (
-		page   []board.Placement
-		commit store.BlockCommit
-		loaded board.CommitRef // identifies commit, so that it is not read twice
-	)
+	var page []board.Placement
 	for len(page) < limit && !cursor.End() {
 		// The first cursor comes from the caller, and may be wrong. The others come from the journal.
 		fromCaller := len(page) == 0
-		if cursor.CommitRef != loaded {
-			var err error
-			commit, err = journal.ReadCommit(ctx, st, cursor.CommitRef)
+		if cursor.CommitRef != c.loaded {
+			commit, err := journal.ReadCommit(ctx, st, cursor.CommitRef)
 			if fromCaller && errors.Is(err, store.ErrNotFound) {
 				return nil, cursor, cursorError(cursor)
 			}
 			if err != nil {
 				return nil, cursor, fmt.Errorf("history: %w", err)
 			}
-			loaded = cursor.CommitRef
+			c.commit, c.loaded = commit, cursor.CommitRef
 		}
-		index, ok := c.newestIn(&commit, int(cursor.Index))
+		index, ok := c.newestIn(&c.commit, int(cursor.Index))
 		if !ok && fromCaller {
 			return nil, cursor, cursorError(cursor)
 		}
 		if !ok {
 			return nil, cursor, linkError(cursor, "lacks the placement that a newer one links to")
 		}
-		p := &commit.Placements[index]
+		p := &c.commit.Placements[index]
 		page = append(page, *p)
 
 		next := board.NewestIn(c.previous(p))
@@ -112,7 +111,7 @@ func linkError(at board.HistoryCursor, problem string) error {
 // After that the page ends, even if it is empty.
 const hiddenReadsMax = 200
 
-// Pages reads a page of a history, like OfTile and OfUser.
+// Pages reads a page of a history. See OfTile and OfUser.
 type Pages func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error)
 
 // PublicPage returns up to limit public placements of a history, and the cursor of the next page.

@@ -33,7 +33,7 @@ func TestHistoryOfBrokenChains(t *testing.T) {
 				})
 			}
 			start := board.NewestIn(board.CommitRef{Version: 1})
-			if _, _, err := history.OfTile(t.Context(), mem.NewShared(core), at, start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
+			if _, _, err := history.OfTile(t.Context(), mem.NewShared(core), at)(start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("OfTile: got %v, want ErrCorrupt or ErrNotFound", err)
 			}
 			if _, _, err := history.OfUser(t.Context(), mem.NewShared(core), "ada", start, 10); !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrNotFound) {
@@ -65,7 +65,7 @@ func TestHistoryWithinACommit(t *testing.T) {
 				var found []board.Placement
 				var err error
 				if name == "tile" {
-					found, from, err = history.OfTile(t.Context(), mem.NewShared(core), at, from, limit)
+					found, from, err = history.OfTile(t.Context(), mem.NewShared(core), at)(from, limit)
 				} else {
 					found, from, err = history.OfUser(t.Context(), mem.NewShared(core), board.UserID(name), from, limit)
 				}

@@ -20,6 +20,7 @@
 //	PublicPlacements          the same, without what the public may not see
 //	BoardAt, BoardNow         one picture, for programs that ask only once; a node uses package past
 //	AffectedBy, CountChanged  what a job changes in the public past
+//	Bookmark                  whether the public past has changed since something was derived from it
 //	Sampler                   the times of a film's frames
 //	Origin, Witness           whether something was derived from this store's history, or from another
 //

@@ -30,7 +30,7 @@ func (s *Span) everywhere() bool { return s.Rect == board.Rect{} }
 // Placements yields the placements of a span in time order. Within a block it keeps the journal's order,
 // so a chunk's sequences always ascend. It ignores commits made after it opens a journal.
 //
-// Cost: it reads the whole journal of each block that overlaps the rectangle.
+// Cost: it reads the journal of each block that overlaps the rectangle, from the last checkpoint before the span on.
 // That takes about a microsecond for each placement, and 100 KiB of memory for each block.
 func Placements(ctx context.Context, st Reader, span Span) iter.Seq2[board.Placement, error] {
 	return func(yield func(board.Placement, error) bool) {
@@ -65,21 +65,31 @@ func Placements(ctx context.Context, st Reader, span Span) iter.Seq2[board.Place
 	}
 }
 
-// openCursors returns a cursor at the first placement of each block of the span.
+// openCursors returns a cursor for each block of the span, at or before the span's first placement in that block.
 // The caller stops them, also after an error.
 func openCursors(ctx context.Context, st Reader, span *Span) ([]*blockCursor, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("history: list blocks: %w", err)
 	}
+	outside := func(block board.BlockID) bool { return !span.everywhere() && !span.Rect.Overlaps(block.Rect()) }
+	blocks = slices.DeleteFunc(blocks, outside)
+	firstVersions := make([]uint64, len(blocks))
+	err = worker.InParallel(blockReaders, len(blocks), func(i int) (err error) {
+		firstVersions[i], err = journal.SeekCheckpoint(ctx, st, blocks[i], span.FromMs)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("history: find the start of a period: %w", err)
+	}
 	var cursors []*blockCursor
-	for _, block := range blocks {
-		if !span.everywhere() && !span.Rect.Overlaps(block.Rect()) {
-			continue
-		}
+	for i, block := range blocks {
 		c := &blockCursor{block: block, commit: &store.JournalCommit{}}
-		c.pull, c.stop = iter.Pull2(store.ScanCommits(ctx, st, block, 1))
+		c.pull, c.stop = iter.Pull2(store.ScanCommits(ctx, st, block, firstVersions[i]))
 		more, err := c.next()
+		for more && c.placement().AtMs < span.FromMs { // so a block without later placements needs no memory
+			more, err = c.next()
+		}
 		if err != nil {
 			c.stop()
 			return cursors, err
@@ -160,8 +170,8 @@ func (h cursorHeap) siftDown(i int) {
 	}
 }
 
-// timesReaders is how many blocks Times reads at once.
-const timesReaders = 16
+// blockReaders is how many blocks a function reads at once, if it needs only a few commits of each.
+const blockReaders = 16
 
 // Times returns the approximate times of the first and the last placement. ok is false if there are no placements.
 // It reads only the first and the last commit of each journal.
@@ -171,7 +181,7 @@ func Times(ctx context.Context, st Reader) (firstMs, lastMs int64, ok bool, err 
 		return 0, 0, false, fmt.Errorf("history: list blocks: %w", err)
 	}
 	byBlock := make([][]int64, len(blocks))
-	err = worker.InParallel(timesReaders, len(blocks), func(i int) (err error) {
+	err = worker.InParallel(blockReaders, len(blocks), func(i int) (err error) {
 		byBlock[i], err = timesAtEnds(ctx, st, blocks[i])
 		return err
 	})

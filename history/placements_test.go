@@ -3,12 +3,15 @@ package history_test
 import (
 	"context"
 	"errors"
+	"iter"
 	"slices"
 	"testing"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
+	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
 )
@@ -74,6 +77,58 @@ func TestLatePlacementIsFound(t *testing.T) {
 	if i < 100 {
 		t.Fatalf("the late placement has index %d, want at least 100 (journal order)", i)
 	}
+}
+
+// When this fails, an export of the last minute reads the history of weeks, or lacks rows.
+func TestTheEndOfAHistoryNeedsFewReads(t *testing.T) {
+	const count, minuteMs = 9000, 60_000 // a little over four checkpoints
+	e, at := historytest.NewEvent(t, mem.New()), board.Point{X: 1}
+	e.Run(store.Job{Clears: true, Rect: historytest.Stage})
+	for range count {
+		e.NowMs += 10 * minuteMs
+		e.Paint("ann", at, 1)
+	}
+	span := history.Span{FromMs: e.NowMs}
+	for range 50 { // placements that have waited in an outbox for a day
+		e.Add(board.Placement{User: "bob", AtMs: e.NowMs - 24*hourMs}, at)
+	}
+	e.Paint("ann", at, 2)
+	created := e.Store.Create(t.Context(), store.Meta{Format: store.FormatVersion, Shards: board.Shards, Epoch: 1})
+	if err := errors.Join(created, past.WriteCheckpoints(t.Context(), e.Store, t.TempDir())); err != nil {
+		t.Fatal(err)
+	}
+	st := &storetest.CountingStore{Store: e.Store}
+	for name, placements := range map[string]iter.Seq2[board.Placement, error]{
+		"all":    history.Placements(t.Context(), st, span),
+		"public": history.PublicPlacements(t.Context(), st, span, nil),
+	} {
+		st.Reads = 0
+		if got := coloursOf(placements); !slices.Equal(got, []board.Colour{1, 2}) || st.Reads > count/8 {
+			t.Errorf("%s: got the colours %v after %d reads", name, got, st.Reads)
+		}
+	}
+}
+
+// A public export of a period must clear a tile that only the public still sees, however old its colour is.
+func TestAClearInAPeriodNeedsTheEarlierColours(t *testing.T) {
+	e, at := historytest.NewEvent(t, mem.New()), board.Point{X: stage.X, Y: stage.Y}
+	e.Paint("ann", at, 5)
+	e.NowMs += 5 * hourMs
+	e.Paint("troll", at, 0)
+	span := history.Span{FromMs: e.NowMs}
+	e.Run(store.Job{Clears: true, Rect: stage})
+	e.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{"troll"}})
+	got := coloursOf(history.PublicPlacements(t.Context(), e.Store, span, nil))
+	if !slices.Equal(got, []board.Colour{0}) {
+		t.Errorf("got the colours %v, want only the clear", got)
+	}
+}
+
+func coloursOf(placements iter.Seq2[board.Placement, error]) (colours []board.Colour) {
+	for p, err := range placements {
+		colours = append(colours, must(p, err).Colour)
+	}
+	return colours
 }
 
 func TestBoardAt(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/history/internal/journal"
 	"github.com/placed-board/placed/store"
 )
 
@@ -32,9 +33,14 @@ func PublicPlacements(
 				more = yield(*p, nil)
 			}
 		}
-		// The filter needs the placements before the span too, to know the colours of the tiles.
-		fromStart := Span{ToMs: span.ToMs, Rect: filter.actual.Rect}
-		for p, err := range Placements(ctx, st, fromStart) {
+		endMs := cmp.Or(span.ToMs, Never)
+		replayed := Span{FromMs: span.FromMs, ToMs: span.ToMs, Rect: filter.actual.Rect}
+		if filter.rule.HasClearBetween(span.FromMs-journal.LateMsMax, endMs) {
+			replayed.FromMs = 0 // what a clear changes depends on the colours that earlier placements have left
+		} else {
+			filter.pendingClears = nil
+		}
+		for p, err := range Placements(ctx, st, replayed) {
 			if err != nil {
 				yield(p, err)
 				return
@@ -44,7 +50,6 @@ func PublicPlacements(
 				return
 			}
 		}
-		endMs := cmp.Or(span.ToMs, Never)
 		filter.applyClearsBefore(endMs)
 	}
 }

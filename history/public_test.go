@@ -23,9 +23,7 @@ func TestPublicPagesSkipHiddenPlacements(t *testing.T) {
 		e.Paint("troll", at, 15)
 	}
 	e.Run(store.Job{Rect: stage, SinceMs: 1, Users: []board.UserID{"troll"}})
-	pages := func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-		return history.OfTile(t.Context(), e.Store, at, from, limit)
-	}
+	pages := history.OfTile(t.Context(), e.Store, at)
 	newest := board.NewestIn(board.CommitRef{Block: at.Block(), Version: must(e.Store.Head(t.Context(), store.Block(at.Block()))).Version})
 	first, next, err := history.NewRule(e.Jobs).PublicPage(pages, newest, 10)
 	if len(first) != 0 || next.End() || err != nil {

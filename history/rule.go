@@ -22,7 +22,7 @@ import (
 //     of everybody's placements selects it. On each tile, the clear takes effect at its journal record.
 //     A tile that already had colour 0 has no such record, so there it takes effect at the job's start.
 //     That only orders it among the tile's placements. A rollback always selects it by the job's start.
-//   - A stamp is like a clear, with colours. It has a record on every tile that it covers.
+//   - A stamp is like a clear, with colours. It has a record on every tile that it covers, once that tile has opened.
 //   - What rollbacks and undos write is not public. These writes only make the board show what this rule says.
 //   - The rule may lack a job, such as one that is newer than the rule. What that job has written is public,
 //     unless an active rollback of everybody's placements selects it.
@@ -156,6 +156,11 @@ func (r *Rule) RolledBack(user board.UserID, at board.Point, atMs int64) bool {
 // Cleared reports whether a tile was cleared at or after atMs, by a clear that was neither undone nor rolled back.
 func (r *Rule) Cleared(at board.Point, atMs int64) bool {
 	return r.NextClearMs(at, atMs) != Never
+}
+
+// Removed reports whether a tile of a stamp was rolled back, or cleared after the stamp.
+func (r *Rule) Removed(stamp *store.Job, at board.Point) bool {
+	return r.RolledBack(noUser, at, stamp.AtMs) || r.Cleared(at, stamp.AtMs)
 }
 
 // NextClearMs returns when a tile was first cleared at or after atMs, or Never.

@@ -16,6 +16,7 @@ import (
 //   - The placements of the finished events that a host has hidden.
 //   - What a stamp has put on tiles that never opened. A tile has opened if it lay in the open area at some time
 //     between the stamp and the end of its event. Players paint only in the open area, so their tiles have opened.
+//     Stamps do the same, but releases up to 0.7.0 painted all of a stamp at once.
 //
 // Unlike the Rule, it never changes the board. A Visibility is immutable.
 type Visibility struct {

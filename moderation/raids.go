@@ -14,6 +14,8 @@ import (
 const (
 	// raidReachMs is how long before the lead the searches for a network and for remaining raiders begin.
 	raidReachMs = 60 * 60_000
+	// networkReachMs is how long after the lead the search for a network ends. So an old lead costs no more than a new one.
+	networkReachMs = 3 * 60 * 60_000
 	// networkSearchTimeout ends the search of the whole board. The raid then lacks the crowd of the network.
 	networkSearchTimeout = 15 * time.Second
 )
@@ -42,7 +44,7 @@ type Crowd struct {
 	People  []board.Painter `json:"people"`
 	More    bool            `json:"more"` // it has more people than one removal takes
 
-	// Only the crowd of a network has these. Painters counts everybody who has painted since SinceMs.
+	// Only the crowd of a network has these. Painters counts everybody who has painted in the searched period.
 	// Spared counts the reporters and those who have repaired the picture, who are not among People.
 	Painters int                 `json:"painters"`
 	Spared   int                 `json:"spared,omitempty"`
@@ -137,9 +139,14 @@ func (s *Service) networkCrowd(ctx context.Context, lead board.TileChange) (_ Cr
 		return Crowd{}, err == nil
 	}
 	crowd := Crowd{Kind: CrowdNetwork, Rect: board.Everywhere(), SinceMs: lead.AtMs - raidReachMs}
-	found, err := s.Painters(ctx, board.PaintersQuery{
+	query := board.PaintersQuery{
 		Rect: crowd.Rect, SinceMs: crowd.SinceMs, Network: painter.Network, Limit: board.PaintersLimitMax,
-	})
+	}
+	if untilMs := lead.AtMs + networkReachMs; untilMs < time.Now().UnixMilli() {
+		query.UntilMs = untilMs
+		query.AsOfUntil = true
+	}
+	found, err := s.Painters(ctx, query)
 	crowd.People = slices.DeleteFunc(found.People, func(p board.Painter) bool { return p.RolledBack == p.Placements })
 	if err != nil || len(crowd.People) == 0 {
 		return Crowd{}, false

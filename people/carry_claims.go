@@ -130,12 +130,18 @@ func (c *claimCarrier) copyBatch(ctx context.Context, partition store.Partition,
 			continue // an erasure has written one of the rows meanwhile
 		}
 		for _, row := range missing {
-			if strings.HasPrefix(row.Key, store.UserPrefix) {
+			if madeEntry(row) {
 				c.copied++
 			}
 		}
 		return nil
 	}
+}
+
+// madeEntry reports whether a row is a claim with an entry of its own. The entry of an invite counts as an event.
+func madeEntry(row store.Row) bool {
+	claim, _ := rows.Decode[rows.Claim](row.Value)
+	return strings.HasPrefix(row.Key, store.UserPrefix) && claim != nil && claim.Link != ""
 }
 
 // prepareBatch resolves the conflicts between these rows and the target. It returns the rows that the target lacks.
@@ -235,7 +241,7 @@ func (c *claimCarrier) addSuffix(ctx context.Context, user board.UserID, name bo
 		Name:    board.Name(beginning + " " + suffix),
 		Request: event.Request{By: "placed", Why: "the restored board has this name too"},
 	}
-	if err := c.reserver.reserve(ctx, reservation{name: renamed.Name}); err != nil {
+	if err := c.reserver.reserve(ctx, &reservation{name: renamed.Name}); err != nil {
 		return err
 	}
 	return c.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {

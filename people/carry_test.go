@@ -54,13 +54,13 @@ func TestTheBackupKeepsANameOfBothBoards(t *testing.T) {
 	old, next := openInMode(t, replaced, "open"), openInMode(t, backup, "open")
 	claim(t, next, visitor(1, "Ann"), nil)
 	claim(t, next, visitor(2, "Bob"), nil)
-	makeInvites(t, next, board.InviteRequest{Names: []board.UserID{"Cleo"}})
+	cleo := makeInvites(t, next, board.InviteRequest{Names: []board.UserID{"Cleo"}})[0].User
 	losers := []board.NameEntry{
 		claim(t, old, visitor(3, "ann"), nil), makeInvites(t, old, board.InviteRequest{Names: []board.UserID{"Bob"}})[0], claim(t, old, visitor(4, "Cleo"), nil),
 	}
 	claim(t, old, visitor(5, "Dee"), nil)
 	s := restoreOver(t, replaced, backup)
-	for name, want := range map[board.Name]board.UserID{"Ann": "anon-1", "Bob": "anon-2", "Cleo": "Cleo", "Dee": "anon-5"} {
+	for name, want := range map[board.Name]board.UserID{"Ann": "anon-1", "Bob": "anon-2", "Cleo": cleo, "Dee": "anon-5"} {
 		if owner, err := s.Directory.Owner(t.Context(), name); owner.User != want || owner.FullName() != name || err != nil {
 			t.Errorf("%s belongs to %+v, %v; want %s", name, owner, err, want)
 		}

@@ -169,12 +169,12 @@ func TestErasureRemovesTheNetworkAfterADay(t *testing.T) {
 
 func TestTheOnlyHostCannotBeErased(t *testing.T) {
 	s := openInMode(t, mem.NewData(), "open")
-	setRole(t, s, board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
+	ada := setRole(t, s, board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil).User
 	setRole(t, s, board.RoleRequest{Name: "Mo", Role: board.RoleModerator}, nil)
-	erase(t, s, "Ada", board.ErrRefused)
-	setRole(t, s, board.RoleRequest{Name: "Hal", Role: board.RoleHost}, nil)
-	erase(t, s, "Ada", nil)
-	erase(t, s, "Hal", board.ErrRefused)
+	erase(t, s, ada, board.ErrRefused)
+	hal := setRole(t, s, board.RoleRequest{Name: "Hal", Role: board.RoleHost}, nil).User
+	erase(t, s, ada, nil)
+	erase(t, s, hal, board.ErrRefused)
 }
 
 func TestNewLinkKeepsEverythingButTheOldProofs(t *testing.T) {
@@ -242,7 +242,7 @@ func TestInvitesForRenamedPlayers(t *testing.T) {
 	rename(t, open, "bob", "Robert", nil)
 	s := openInMode(t, core, "invite")
 	list := makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Anna", "Robert", "Cy"}})
-	if got := fmt.Sprint(list[0].User, " ", list[1].User, " ", list[2].User); got != "anon-1 bob Cy" {
+	if got := fmt.Sprint(list[0].User, " ", list[1].User, " ", list[2].Name); got != "anon-1 bob Cy" {
 		t.Errorf("the invites are for %s", got)
 	}
 	for _, name := range []board.UserID{"Anna", "Robert", "ann", "bob"} {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/people/internal/event"
 	"github.com/placed-board/placed/people/internal/registry"
 	"github.com/placed-board/placed/people/internal/rows"
@@ -45,9 +44,14 @@ func (d *Directory) Owner(ctx context.Context, name board.Name) (board.NameEntry
 	if err != nil {
 		return board.NameEntry{}, err
 	}
-	if d.signIn == "invite" && p.Claim == nil && !d.inJournal(p.User) {
+	hasClaimed := p.Claim != nil && p.Claim.Link != ""
+	if d.signIn == "invite" && !hasClaimed && !d.inJournal(p.User) {
 		// Everybody here has an invite, and another node may have made it a moment ago.
 		if err := d.journal.Refresh(ctx, event.PublicQueue); err != nil {
+			return board.NameEntry{}, err
+		}
+		p, err = d.findUncached(ctx, name)
+		if err != nil {
 			return board.NameEntry{}, err
 		}
 	}
@@ -144,15 +148,19 @@ func (d *Directory) LockedOut(user board.UserID) bool {
 func (d *Directory) NoteNewUser(user board.UserID) { d.rows.NoteMissing(rows.UserKey(user)) }
 
 // getPerson reads a user's row through the cache. After an error, the result still has the user.
-// It skips the row of an invited user, so hosts stay signed in while the store is down.
+// It skips the row if the journal has all about the user.
 func (d *Directory) getPerson(ctx context.Context, user board.UserID) (registry.Person, error) {
 	d.journal.RLock()
 	needsRow := d.registry.NeedsRow(user)
+	hasRow := d.registry.HasNameInRow(user)
 	d.journal.RUnlock()
 	if user == "" || !needsRow {
 		return registry.Person{User: user}, nil
 	}
 	claim, err := d.rows.GetClaim(ctx, user)
+	if hasRow && claim == nil && err == nil { // the cache has not yet heard of a row that another node has inserted
+		return d.loadPerson(ctx, user)
+	}
 	return registry.Person{User: user, Claim: claim}, err
 }
 
@@ -214,35 +222,16 @@ func (d *Directory) copyFromJournal(id string) *board.NameEntry {
 	return new(*entry)
 }
 
-// describe completes one of a person's entries with their name, and with the times from their row.
-func (d *Directory) describe(p registry.Person, entry *board.NameEntry) board.NameEntry {
-	d.journal.RLock()
-	defer d.journal.RUnlock()
-	return d.registry.Describe(p, entry)
-}
-
-// describeLink returns the journal's entry with an ID. If the store fails, the user's ID may stand in for their name.
-func (d *Directory) describeLink(ctx context.Context, id string) board.NameEntry {
-	p, entry, _ := d.byLink(ctx, id)
-	return d.describe(p, entry)
-}
-
-// describeLinks calls describeLink for each ID.
-func (d *Directory) describeLinks(ctx context.Context, ids []string) []board.NameEntry {
-	list := make([]board.NameEntry, len(ids))
-	err := worker.InParallel(readsAtOnce, len(ids), func(i int) error {
-		list[i] = d.describeLink(ctx, ids[i])
-		return nil
-	})
-	if err != nil { // only a panic gives an error here; pass it on to the caller's goroutine
-		panic(err)
-	}
-	return list
-}
-
 // inJournal reports whether the journal has an entry of the user, or has erased them.
 func (d *Directory) inJournal(user board.UserID) bool {
 	d.journal.RLock()
 	defer d.journal.RUnlock()
 	return d.registry.HasEntryOrErased(user)
+}
+
+// wasInvited reports whether a user has ever had an invite that was made without a role.
+func (d *Directory) wasInvited(user board.UserID) bool {
+	d.journal.RLock()
+	defer d.journal.RUnlock()
+	return d.registry.WasInvited(user)
 }

@@ -82,6 +82,20 @@ func (d *Directory) checkFreeInJournal(name board.Name) error {
 	return d.registry.Names.CheckFree(name)
 }
 
+// mayGetName reports whether a person has neither an entry nor another name.
+func (d *Directory) mayGetName(p registry.Person, name board.Name) bool {
+	return !d.inJournal(p.User) && (p.Claim == nil || *p.Claim == rows.Claim{Name: name})
+}
+
+// isSpare reports whether the holder of a name's row is a spare user (see newNames) who can get exactly this name.
+func (d *Directory) isSpare(ctx context.Context, holder *rows.Holder, name board.Name) (bool, error) {
+	if !holder.Invited || holder.Erased || d.inJournal(holder.User) {
+		return false, nil
+	}
+	p, err := d.loadPerson(ctx, holder.User)
+	return err == nil && d.mayGetName(p, name), err
+}
+
 // UserCalled returns the user who has this name now, or whose generated ID it is.
 // For a former name it returns "", because the public must not learn whose that was.
 func (d *Directory) UserCalled(ctx context.Context, name board.Name) (board.UserID, error) {

@@ -22,6 +22,13 @@ import (
 // searchedMax is how many entries one call of Search looks at. It then returns what it has, and where to continue.
 const searchedMax = CountMax + 1
 
+// A scan reads the names of the journal's entries in batches. The first is small, because it often fills a page.
+// Each further one is batchGrowth times as large, because many rows at once take fewer requests.
+const (
+	firstBatch  = 128
+	batchGrowth = 32
+)
+
 // cursor is a place in the list of all entries.
 // That list has first the journal's entries, newest first, and then the rows of each partition by key.
 type cursor struct {
@@ -132,13 +139,20 @@ func (d *Directory) journalEntries() []*board.NameEntry {
 func (d *Directory) scan(ctx context.Context, at cursor, visit func(board.NameEntry, cursor) bool) error {
 	inJournal := d.journalEntries()
 	at.journalLeft = min(at.journalLeft, len(inJournal))
-	for ; at.journalLeft > 0; at.journalLeft-- {
-		p, entry, err := d.byLink(ctx, inJournal[at.journalLeft-1].ID)
+	for size := firstBatch; at.journalLeft > 0; size *= batchGrowth {
+		var ids []string
+		for _, entry := range inJournal[max(at.journalLeft-size, 0):at.journalLeft] {
+			ids = append(ids, entry.ID)
+		}
+		batch, err := d.describeLinks(ctx, ids)
 		if err != nil {
 			return err
 		}
-		if !visit(d.describe(p, entry), at) {
-			return nil
+		for _, entry := range slices.Backward(batch) {
+			if !visit(entry, at) {
+				return nil
+			}
+			at.journalLeft--
 		}
 	}
 	for ; at.partition <= math.MaxUint8; at.partition++ {

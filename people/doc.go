@@ -14,9 +14,10 @@
 //
 // Entries are stored in two places (ADR 0023):
 //
-//   - Rows hold what players claim (internal/rows). Nodes read them on demand, so their number has no limit.
+//   - Rows hold what players claim, and the names of invites (internal/rows). So an erasure can remove those names.
+//     Nodes read rows on demand, so their number has no limit.
 //     On Cassandra, each node knows which users may have a row (internal/named), and reads none for the others.
-//     The oldest boards also have claims in the journal.
+//     The oldest boards also have claims in the journal, and older invites have their names there.
 //   - The journal holds everything else (internal/event). Every node applies its events to a registry in memory
 //     (internal/registry), and hears of new events within a second.
 //

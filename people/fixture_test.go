@@ -52,11 +52,14 @@ func makeInvites(t testing.TB, s *Service, r board.InviteRequest) []board.NameEn
 	return list
 }
 
-func mustUse(t testing.TB, s *Service, id string, name board.Name, want board.UserID) {
+// mustUse uses a link, checks the name with which it signs in, and returns the user's ID.
+func mustUse(t testing.TB, s *Service, id string, name board.Name, want board.UserID) board.UserID {
 	t.Helper()
-	if got, err := s.Links.Use(t.Context(), id, "", name); err != nil || got.Name != want || got.UsedMs == 0 {
+	got, err := s.Links.Use(t.Context(), id, "", name)
+	if err != nil || got.Name != want || got.UsedMs == 0 {
 		t.Fatalf("%s as %q: got %+v, %v; want %q", id, name, got, err, want)
 	}
+	return got.User
 }
 
 func useFails(t testing.TB, s *Service, id string, name board.Name, want error) {

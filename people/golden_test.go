@@ -1,6 +1,7 @@
 package people
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -57,6 +58,10 @@ func TestEventsKeepTheirBytes(t *testing.T) {
 func withoutRandomness(events string) string {
 	events = regexp.MustCompile(`"attempt":"[0-9a-f]{16}"`).ReplaceAllString(events, `"attempt":"random"`)
 	random := regexp.MustCompile(`"[0-9a-f]{16}"|"` + names.ErasedPrefix + `\w{6}"|"Twin [0-9a-f]{6}"`)
+	generated := regexp.MustCompile(`"` + names.AnonymousPrefix + `\w{16}"`)
+	for i, user := range generated.FindAllString(events, -1) {
+		events = strings.ReplaceAll(events, user, fmt.Sprintf(`"%snew%d"`, names.AnonymousPrefix, i))
+	}
 	numbers := map[string]int{}
 	return random.ReplaceAllStringFunc(events, func(text string) string {
 		if numbers[text] == 0 {
@@ -79,7 +84,10 @@ func inHours(n int) int64 { return time.Now().Add(time.Duration(n) * time.Hour).
 
 func writeNamesAndLinks(t *testing.T, data *mem.Data) {
 	ctx, ok := t.Context(), succeeds(t)
-	s := openInMode(t, data, "open")
+	hasPainted := func(_ context.Context, user board.UserID) (bool, error) { // so the name stays the ID
+		return user == "Hal" || user == "Jo" || user == "Mo", nil
+	}
+	s := openWith(t, Config{Store: mem.NewShared(data), SignIn: "open", KnownUser: hasPainted})
 	for i, name := range []board.UserID{"Ann", "Bob", "Cy", "Dee", "Eve", "Fay"} {
 		ok(s.Names.Claim(ctx, visitor(i+1, name)))
 	}

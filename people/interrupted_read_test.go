@@ -35,11 +35,11 @@ func TestInterruptedReadKeepsItsEvents(t *testing.T) {
 	signedOut := make(chan []board.UserID, 1)
 	s.WatchRevoked(func(users []board.UserID) { signedOut <- users })
 	invite := makeInvites(t, s, board.InviteRequest{Count: 1})[0]
-	mustUse(t, s, invite.ID, "Ann", "Ann")
+	ann := mustUse(t, s, invite.ID, "Ann", "Ann")
 	if revoked, err := s.Links.Revoke(t.Context(), []string{"Ann"}, "zoe", ""); err != nil || len(revoked) != 1 {
 		t.Fatalf("revoked %v, %v", revoked, err)
 	}
-	if len(signedOut) == 0 || !slices.Equal(<-signedOut, []board.UserID{"Ann"}) {
+	if len(signedOut) == 0 || !slices.Equal(<-signedOut, []board.UserID{ann}) {
 		t.Error("Ann's sessions stay open")
 	}
 	if list := entries(t, open(t, st)); len(list) != 1 {

@@ -1,7 +1,6 @@
 package people
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -22,6 +21,7 @@ type Invites struct {
 	registry  *registry.Registry // guarded by the journal's lock
 	directory *Directory
 	reserver  *reserver
+	newNames  *newNames
 }
 
 // Create makes invites, all of them or none. The request has a name for each invite, or no names.
@@ -42,7 +42,7 @@ func (iv *Invites) Create(ctx context.Context, r board.InviteRequest) ([]board.N
 		ids = append(ids, invite.ID)
 	}
 	if named {
-		if err := iv.reserveNames(ctx, &created); err != nil {
+		if err := iv.storeNames(ctx, &created); err != nil {
 			return nil, err
 		}
 	}
@@ -52,19 +52,19 @@ func (iv *Invites) Create(ctx context.Context, r board.InviteRequest) ([]board.N
 	if err != nil {
 		return nil, err
 	}
-	return iv.directory.describeLinks(ctx, ids), nil
+	list, _ := iv.directory.describeLinks(ctx, ids) // the invites exist, and their rows have just been cached
+	return list, nil
 }
 
-// reserveNames reserves the names of new invites.
-// If a name is handed out again, it sets the invite's Owner.User to the user who has had it.
-func (iv *Invites) reserveNames(ctx context.Context, created *event.Created) error {
+// storeNames stores the names of new invites, and sets their users.
+func (iv *Invites) storeNames(ctx context.Context, created *event.Created) error {
 	if err := iv.journal.Refresh(ctx, event.StaffQueue); err != nil {
 		return err
 	}
 	nowMs := time.Now().UnixMilli()
-	err := worker.InParallel(readsAtOnce, len(created.Entries), func(i int) (err error) {
-		owner := &created.Entries[i].Owner
-		owner.User, err = iv.earlierUser(ctx, owner.Name)
+	wanted := make([]*reservation, len(created.Entries))
+	err := worker.InParallel(readsAtOnce, len(wanted), func(i int) (err error) {
+		wanted[i], err = iv.plan(ctx, &created.Entries[i].Owner, nowMs)
 		return err
 	})
 	if err != nil {
@@ -72,21 +72,46 @@ func (iv *Invites) reserveNames(ctx context.Context, created *event.Created) err
 	}
 
 	// A reservation cannot be undone, so all that may refuse the invites comes first.
-	_, err = iv.journal.DryRun(func(nowMs int64) (*event.Event, error) {
+	planned, err := iv.journal.DryRun(func(nowMs int64) (*event.Event, error) {
 		return iv.registry.DecideInvites(*created, nowMs)
 	})
 	if err != nil {
 		return err
 	}
-	if _, tooLarge := event.Encode(&event.Event{Body: *created}); tooLarge != nil {
+	if _, tooLarge := event.Encode(planned); tooLarge != nil {
 		return tooLarge
 	}
 
-	var wanted []reservation
-	for _, invite := range created.Entries {
-		wanted = append(wanted, iv.reservationFor(invite.Owner, nowMs))
+	if err := iv.newNames.store(ctx, wanted...); err != nil {
+		return err
 	}
-	return iv.reserver.reserve(ctx, wanted...)
+	for i, stored := range wanted {
+		if stored.holder.User != "" { // it may be a spare user by now
+			created.Entries[i].Owner = stored.owner()
+		}
+	}
+	return nil
+}
+
+// plan sets the user of an invite, and returns the reservation of its name.
+// A name that is handed out again goes to the user who has had it.
+func (iv *Invites) plan(ctx context.Context, owner *event.Owner, nowMs int64) (_ *reservation, err error) {
+	owner.User, err = iv.earlierUser(ctx, owner.Name)
+	if err != nil {
+		return nil, err
+	}
+	if owner.User != "" {
+		return iv.reservationFor(*owner, nowMs), nil
+	}
+	wanted, err := iv.newNames.plan(ctx, owner.Name, "")
+	if err != nil {
+		return nil, err
+	}
+	*owner = wanted.owner()
+	if owner.User == "" {
+		return iv.reservationFor(*owner, nowMs), nil
+	}
+	return wanted, nil
 }
 
 // earlierUser returns the user who has a name, if an invite may hand it out. That is somebody whose link has expired or
@@ -110,9 +135,9 @@ func (iv *Invites) earlierUser(ctx context.Context, name board.Name) (board.User
 	return "", registry.TakenError(name)
 }
 
-// reservationFor returns the reservation of an invite's name.
+// reservationFor returns the reservation of an invite's name that needs no new user's row.
 // The name's rows may belong to the invited user, or to somebody whose name may be given out again.
-func (iv *Invites) reservationFor(invited event.Owner, nowMs int64) reservation {
+func (iv *Invites) reservationFor(invited event.Owner, nowMs int64) *reservation {
 	mayShare := func(ctx context.Context, other rows.Holder) (bool, error) {
 		p, err := iv.directory.getPerson(ctx, other.User)
 		if err != nil {
@@ -125,27 +150,16 @@ func (iv *Invites) reservationFor(invited event.Owner, nowMs int64) reservation 
 		defer iv.journal.RUnlock()
 		return iv.registry.CanReassign(p, invited.Name, nowMs), nil
 	}
-	return reservation{name: invited.Name, mayShare: mayShare}
+	return &reservation{name: invited.Name, mayShare: mayShare}
 }
 
-// GuestCalled returns the invited guest who has or had this name, in any case. The result is "" if there is none.
-// A guest stays one for good: also after a rename, a new role, a revocation, an expiry or an erasure.
-func (iv *Invites) GuestCalled(ctx context.Context, name board.Name) (board.UserID, error) {
-	p, err := iv.directory.find(ctx, name) // the name may be in a row
-	if err != nil {
-		return "", err
-	}
-	iv.journal.RLock()
-	defer iv.journal.RUnlock()
-	user := cmp.Or(iv.registry.Names.UserOfAnyCase(name), p.User)
-	if !iv.registry.WasInvited(user) {
-		return "", nil
-	}
-	return user, nil
+// CheckFree is like Names.CheckFree, but accepts the names that a failed call of Create has left reserved.
+func (iv *Invites) CheckFree(ctx context.Context, name board.Name) error {
+	return iv.reserver.checkFree(ctx, name, true)
 }
 
 // List returns the entries that hosts and operators have made, oldest first.
-func (iv *Invites) List(ctx context.Context) []board.NameEntry {
+func (iv *Invites) List(ctx context.Context) ([]board.NameEntry, error) {
 	var ids []string
 	iv.journal.RLock()
 	for _, entry := range iv.registry.Entries() {

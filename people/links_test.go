@@ -31,7 +31,7 @@ func TestInviteLifecycle(t *testing.T) {
 	mustUse(t, s, a, "somebody else", "Ann")
 	useFails(t, s, b, "ann", board.ErrNameTaken)
 	useFails(t, s, b, "ANN", board.ErrNameTaken)
-	mustUse(t, s, b, "Bob", "Bob")
+	bob := mustUse(t, s, b, "Bob", "Bob")
 	named := makeInvites(t, s, board.InviteRequest{Names: []board.UserID{"Cleo", "Дима"}})
 	if named[0].Name != "Cleo" || named[0].UsedMs != 0 {
 		t.Errorf("got %+v, want an unused invite for Cleo", named[0])
@@ -46,7 +46,7 @@ func TestInviteLifecycle(t *testing.T) {
 		t.Errorf("revoking Bob and an unknown name: got %v, want ErrEntryUnknown and no change", err)
 	}
 	revoked, err := s.Links.Revoke(t.Context(), []string{"bob", c, b}, "zoe", "spam")
-	if err != nil || len(revoked) != 2 || fmt.Sprint(notified) != "[Bob]" {
+	if err != nil || len(revoked) != 2 || fmt.Sprint(notified) != fmt.Sprint([]board.UserID{bob}) {
 		t.Errorf("got %+v, %v, notified %v; want 2 revoked and [Bob]", revoked, err, notified)
 	}
 	if again, err := s.Links.Revoke(t.Context(), []string{"Bob"}, "zoe", ""); err != nil || len(again) != 0 {

@@ -93,11 +93,11 @@ func TestRoleForANameInUse(t *testing.T) {
 func TestEntriesStayInTheirSignInMode(t *testing.T) {
 	core := mem.NewData()
 	ann := claim(t, openInMode(t, core, "open"), board.Claim{Name: "Ann"}, nil)
-	setRole(t, openInMode(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil)
+	ada := setRole(t, openInMode(t, core, "open"), board.RoleRequest{Name: "Ada", Role: board.RoleHost}, nil).User
 	setRole(t, openInMode(t, core, "jwt"), board.RoleRequest{Name: "Joe", Role: board.RoleHost}, nil)
 	for mode, want := range map[string]string{"open": "host/", "invite": "host/", "accounts": "host/", "jwt": "/host", "proxy": "/"} {
 		s := openInMode(t, core, mode)
-		if got := fmt.Sprintf("%s/%s", s.Roles.Of("Ada"), s.Roles.Of("Joe")); got != want {
+		if got := fmt.Sprintf("%s/%s", s.Roles.Of(ada), s.Roles.Of("Joe")); got != want {
 			t.Errorf("%s: Ada/Joe are %q, want %q", mode, got, want)
 		}
 	}

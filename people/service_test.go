@@ -46,11 +46,11 @@ func TestNewInviteWorksOnOtherNodes(t *testing.T) {
 	core := mem.NewData()
 	here, there := open(t, mem.NewShared(core)), open(t, mem.NewShared(core))
 	for i := range 20 {
-		user := board.UserID(fmt.Sprintf("guest %d", i))
+		name := board.UserID(fmt.Sprintf("guest %d", i))
 		id := makeInvites(t, here, board.InviteRequest{Count: 1})[0].ID
-		mustUse(t, here, id, board.Name(user), user)
-		if _, err := there.Directory.EntryOf(t.Context(), user, id); err != nil {
-			t.Fatalf("%s: %v", user, err)
+		user := mustUse(t, here, id, board.Name(name), name)
+		if got, err := there.Directory.EntryOf(t.Context(), user, id); err != nil || got.Name != name {
+			t.Fatalf("%s: %+v, %v", name, got, err)
 		}
 	}
 	if err := checkUser(t, there, "ann"); !errors.Is(err, board.ErrEntryUnknown) {

@@ -53,6 +53,9 @@ type JobRow struct {
 	Cursor       JobCursor `json:"cursor"`
 	Number       uint64    `json:"number"`
 	UndoesNumber uint64    `json:"undoes_number,omitempty"`
+	// Opened has the open area of each walk of a stamp that began with tiles outside that area.
+	// A tile is written by the first walk whose area has it. Other jobs have one walk, and no Opened.
+	Opened []board.Rect `json:"opened,omitempty"`
 }
 
 // JobCursor is a place in a job's walk: the next tile of the next chunk.

@@ -39,10 +39,6 @@ func TestBenchOverCassandra(t *testing.T) {
 			append([]string{"storm", "--store", "cassandra", "--latency-limits", "--pairs", "1", "--rate", "40", "--cooldown-aware", "--duration", "1s"}, storm...),
 			[]string{"ackP99Ns", "twoInsertsP99Ns", "ackToInsertsRatio"},
 		},
-		"restart": {
-			[]string{"restart", "--store", "cassandra", "--nodes", "2", "--placements", "3000", "--repeats", "1"},
-			[]string{"completeAfterCleanStopNs", "completeAfterKillNs"},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			report := runBench(t, bench, append(c.args, "--placed", placedBinary, "--cassandra-hosts", cassandratest.SharedAddr(t), "--keyspace", cassandratest.NewKeyspace())...)

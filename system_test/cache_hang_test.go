@@ -12,15 +12,14 @@ import (
 	"time"
 )
 
-// staleAllowed is the stale-while-revalidate time in the board's Cache-Control header.
-const staleAllowed = 30 * time.Second
-
 // TestCachesWithAHungNode suspends a node until the cached board has expired. Nobody may wait for a refresh, or for a connection that a
 // refresh occupies. The caches would wait an hour for the node here, so a request that waits fails, however fast the machine is.
 func TestCachesWithAHungNode(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-	nginx := startNginxCache(t, n, map[string]string{"proxy_read_timeout 2s": "proxy_read_timeout 1h"})
+	nginx := startNginxCache(t, n, map[string]string{
+		"proxy_read_timeout 2s": "proxy_read_timeout 1h", nginxClock: nginxStoppedClock,
+	})
 	caches := []*cache{nginx, startVarnish(t, n, map[string]string{"first_byte_timeout = 10s": "first_byte_timeout = 1h"})}
 	get := func(paths ...string) {
 		for _, c := range caches {
@@ -36,12 +35,14 @@ func TestCachesWithAHungNode(t *testing.T) {
 	get("/api/v1/board", "/api/v1/chunks/0/0", "/api/v1/board.png", "/api/v1/overview.png")
 	n.signal(syscall.SIGSTOP)
 	defer n.signal(syscall.SIGCONT)
-	for end := time.Now().Add(staleAllowed + 2*time.Second); time.Now().Before(end); <-time.After(time.Second) {
+	for end := time.Now().Add(cacheStaleFor); time.Now().Before(end); <-time.After(time.Second) {
 		get("/api/v1/chunks/0/0", "/api/v1/board.png")
 	}
 	get("/api/v1/board")
 	eventually(t, cacheClientsWait, "nginx to delete the picture that nobody asks for", func() bool {
-		get("/api/v1/board.png")
+		if status := nginx.get("/api/v1/board.png").status; status != http.StatusOK {
+			t.Fatalf("the picture that people ask for: status %d", status)
+		}
 		pictures, err := os.ReadDir(filepath.Join(nginx.dir, "cache-pictures"))
 		return err == nil && len(pictures) == 1
 	})
@@ -52,7 +53,8 @@ func TestBitmapWithAHungNode(t *testing.T) {
 	t.Parallel()
 	const bitmap = "/api/place/board-bitmap"
 	n := startNode(t, "--width=200", "--height=200", "--trusted-proxies=127.0.0.1/32")
-	nginx, varnish := startNginxCache(t, n, nil), startVarnish(t, n, nil)
+	nginx := startNginxCache(t, n, map[string]string{nginxClock: nginxStoppedClock})
+	varnish := startVarnish(t, n, nil)
 	await := func(path string, class int) {
 		for _, c := range []*cache{nginx, varnish} {
 			eventually(t, cacheClientsWait, fmt.Sprintf("status %dxx for %s", class, path), func() bool { return c.get(path).status/100 == class })

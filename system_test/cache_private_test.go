@@ -13,8 +13,12 @@ import (
 func TestCachesKeepNothingOfAPrivateBoard(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--private", "--trusted-proxies=127.0.0.1/32")
+	room, err := n.admin().Room(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []*cache{startNginxCache(t, n, patientNginx), startVarnish(t, n, patientVarnish)} {
-		member := &client.API{URL: c.url}
+		member := &client.API{URL: c.url, Room: room.Code}
 		if _, err := member.Anonymous(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -24,9 +24,17 @@ type cache struct {
 	process *testprocess.Process
 }
 
+// Replacing nginxClock by nginxStoppedClock keeps nginx from dropping all copies at each half minute.
+const (
+	nginxClock        = "map $time_iso8601"
+	nginxStoppedClock = "map $nginx_version"
+)
+
 // These replacements make the caches wait an hour for the node. A stall of the machine then causes no error.
 var (
-	patientNginx   = map[string]string{"_timeout 2s": "_timeout 1h", "_timeout 10s": "_timeout 1h"}
+	patientNginx = map[string]string{
+		"_timeout 2s": "_timeout 1h", "_timeout 10s": "_timeout 1h", nginxClock: nginxStoppedClock,
+	}
 	patientVarnish = map[string]string{"timeout = 2s": "timeout = 1h", "timeout = 10s": "timeout = 1h"}
 )
 

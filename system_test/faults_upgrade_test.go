@@ -18,6 +18,7 @@ import (
 
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testprogram"
 	"github.com/placed-board/placed/store/migrate"
@@ -151,6 +152,7 @@ func (tr *trial) upgradeAll(crowd *newcomers) {
 	tr.replace(first, placedBinary, crowd)
 	tr.awaitPreviousFormat(last)
 	tr.checkRenames(first, last)
+	tr.checkCards(first, last)
 	tr.checkSettingsSurvive(first, last)
 	tr.replace(first, previous, crowd)
 	for _, n := range nodes {
@@ -196,6 +198,23 @@ func (tr *trial) checkRenames(upgraded, old *node) {
 	tr.awaitName(old, token, "Berta")
 	old.ctl(nil, "people", "rename", "Berta", "Clara")
 	tr.awaitName(upgraded, token, "Clara")
+}
+
+// checkCards checks that each release signs in the guest of a card that the other has made.
+func (tr *trial) checkCards(upgraded, old *node) {
+	tr.t.Helper()
+	for name, nodes := range map[string][2]*node{"Dora": {upgraded, old}, "Emil": {old, upgraded}} {
+		maker, other := nodes[0], nodes[1]
+		cards, err := maker.admin().CreateInvites(tr.t.Context(), 0, []string{name}, 0, "")
+		if err != nil {
+			tr.t.Fatal(err)
+		}
+		guest := &client.API{URL: other.url}
+		if _, err := guest.UseInvite(tr.t.Context(), cards[0].Link, ""); err != nil {
+			tr.t.Fatal(err)
+		}
+		tr.awaitName(other, guest.Token(), name)
+	}
 }
 
 // awaitName waits until a node knows the owner of a token by that name.

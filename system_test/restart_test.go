@@ -29,7 +29,7 @@ const (
 )
 
 // TestRestartWithManyPlacements restarts a board of 1000x1000 tiles with 40,000 placements in its journals, after a clean
-// stop and after kill -9. The board must not change. `bench restart` measures how long that takes.
+// stop and after kill -9. The board must not change. `bench sweep` measures how long a start takes.
 func TestRestartWithManyPlacements(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)

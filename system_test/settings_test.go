@@ -47,7 +47,7 @@ func (w *settingsArrivals) count(t *testing.T, version uint64) (sessions int) {
 }
 
 // TestLiveSettings changes every setting under load. Every session must receive each change, in order, without losses or reconnects
-// (I1, I5, I9). `bench settings` measures how soon.
+// (I1, I5, I9).
 func TestLiveSettings(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "300", "--height", "250", "--cooldown", "0s")

@@ -173,9 +173,6 @@ func (j *judge) awaitRecovery() {
 // finish gives the verdict.
 func (j *judge) finish() {
 	j.storm.awaitEveryone()
-	if j.alert == "" {
-		j.metrics = j.scrape() // the private board had a warning, because anybody can sign in
-	}
 	ruleFrom := j.faultAt.Add(ruleAppliesAfter)
 	for _, seen := range []*lastSeen{&j.exposure, &j.wrongStatus} {
 		if seen.at.After(ruleFrom) {

@@ -4,6 +4,7 @@ package system_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -52,12 +53,25 @@ func (s *site) placeAs(ctx context.Context, session *client.Session, at board.Po
 	}
 }
 
+// dialAsNewcomer joins through the balancer. If the board is private by now, the newcomer asks for the room code.
+func (s *site) dialAsNewcomer(ctx context.Context, name string) (*client.Session, error) {
+	session, err := client.Dial(ctx, s.balancer.url, client.Options{Name: name})
+	if refusal, ok := errors.AsType[*client.Problem](err); !ok || refusal.Code != "room" {
+		return session, err
+	}
+	room, err := s.witness.admin().Room(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return client.Dial(ctx, s.balancer.url, client.Options{Name: name, Room: room.Code})
+}
+
 // checkNewcomer lets somebody come through the balancer, sign in and place a tile. Every regular player must see it.
 func (s *site) checkNewcomer(invariant string, number int) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), tileWithin)
 	defer cancel()
 	at := board.Point{X: number * 29 % 300, Y: newcomerRow} // in all blocks of the row
-	session, err := client.Dial(ctx, s.balancer.url, client.Options{Name: fmt.Sprint("newcomer ", number)})
+	session, err := s.dialAsNewcomer(ctx, fmt.Sprint("newcomer ", number))
 	if err == nil {
 		defer session.Close()
 		err = s.placeAs(ctx, session, at, newcomerColour)

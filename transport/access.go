@@ -74,12 +74,11 @@ func (a *access) maySeeBoard(w http.ResponseWriter, r *http.Request) bool {
 // The function reports whether the sender was never signed in, or is signed out by now.
 func (a *access) signedOutCheck(r *http.Request) func(now time.Time) bool {
 	who, err := a.identifier.Identify(r)
-	neverSignedIn := err != nil || who.User == ""
 	began := time.Now()
 	return func(now time.Time) bool {
 		// A proxy checks only new requests, so a sign-in by a proxy expires.
 		expired := a.authMode == auth.Proxy && now.Sub(began) > a.authRecheck
-		return neverSignedIn || expired || a.identifier.SignedOut(who, now)
+		return err != nil || expired || a.identifier.SignedOut(who, now)
 	}
 }
 

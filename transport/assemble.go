@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/internal/cputime"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/jwt"
@@ -57,7 +58,7 @@ func (s *Server) assembleListening(set *counters.Set) (err error) {
 	s.problems.Home = s.homeLink
 	s.clients = limit.NewClients(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
-	s.listeners = &listeners{cfg: cfg, log: s.log, listen: listenTCP}
+	s.listeners = &listeners{cfg: cfg, log: s.log, listen: ListenTCP}
 	if deps.Listen != nil {
 		s.listeners.listen = deps.Listen
 	}
@@ -113,6 +114,11 @@ func (s *Server) assembleAuth(set *counters.Set) (err error) {
 		authRecheck: cfg.AuthRecheck,
 	}
 	s.admission = &admission{clients: s.clients, identifier: s.auth.Identifier, memory: cfg.Memory}
+	processorTime := deps.ProcessorTime
+	if processorTime == nil {
+		processorTime = cputime.Used
+	}
+	s.meter = limit.NewMeter(s.clients, processorTime, s.auth.Identifier.SeemsStaff)
 	s.catchUp = newCatchUp(deps.CatchUp, s.auth.Identifier)
 	s.adminToken = newAdminToken(cfg, s.clients, s.metrics, s.log)
 	return nil
@@ -127,7 +133,6 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Groups:            groupChanges,
 		Clients:           s.clients,
 		Metrics:           set,
-		Saturated:         deps.Board.Saturated,
 		Loaded:            deps.Board.Loaded,
 		Draining:          s.health.draining.Load,
 		RefusesPlacements: s.health.refusesPlacements,
@@ -150,9 +155,10 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Epoch:   deps.Board.Epoch,
 		Names:   deps.Names.Directory,
 		Clients: s.clients,
+		Meter:   s.meter,
 		Metrics: set,
 	})
-	s.events = &eventStream{streams: s.streams, clients: s.clients, access: s.access, board: deps.Board}
+	s.events = &eventStream{streams: s.streams, access: s.access, board: deps.Board}
 }
 
 func limitConfig(cfg *Config) limit.Config {
@@ -165,6 +171,7 @@ func limitConfig(cfg *Config) limit.Config {
 		SignInsPerHour:        cfg.SignInsPerHour,
 		SessionsMax:           cfg.SessionsMax,
 		DirectWatchersMax:     cfg.DirectWatchersMax,
+		DownloadBytesMax:      int(cfg.Memory.DownloadBytes()),
 	}
 }
 

@@ -28,7 +28,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 	s.directory = directory.New(directory.Deps{
 		Groups:   deps.Groups,
 		Board:    deps.Board,
-		Clients:  s.clients,
+		Meter:    s.meter,
 		Settings: deps.Board.Settings,
 		Memory:   cfg.Memory,
 		Timeout:  cfg.QueryTimeout,
@@ -39,6 +39,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Tiles:       deps.Board,
 		Names:       deps.Names.Directory,
 		Clients:     s.clients,
+		Meter:       s.meter,
 		Metrics:     set,
 		Settings:    deps.Board.Settings,
 		GroupOfTile: s.directory.GroupOfTile,
@@ -49,7 +50,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 	s.past = past.New(past.Deps{
 		Source:   deps.Past,
 		Events:   deps.Archive,
-		Clients:  s.clients,
+		Meter:    s.meter,
 		Epoch:    deps.Board.Epoch,
 		Settings: deps.Board.Settings,
 		Memory:   cfg.Memory,
@@ -58,7 +59,6 @@ func (s *Server) assembleReading(set *counters.Set) {
 	s.histories = histories.New(histories.Deps{
 		Source:   deps.History,
 		Names:    deps.Names.Directory,
-		Clients:  s.clients,
 		Epoch:    deps.Board.Epoch,
 		Settings: deps.Board.Settings,
 		Timeout:  cfg.QueryTimeout,
@@ -67,7 +67,6 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Source:   deps.Rankings,
 		Names:    deps.Names.Directory,
 		Groups:   deps.Groups,
-		Clients:  s.clients,
 		Settings: deps.Board.Settings,
 		Timeout:  cfg.QueryTimeout,
 	})
@@ -79,7 +78,7 @@ func (s *Server) assemblePages() (err error) {
 	s.preview = preview.New(preview.Deps{
 		Board:    deps.Board,
 		Groups:   deps.Groups,
-		Clients:  s.clients,
+		Meter:    s.meter,
 		Settings: deps.Board.Settings,
 		Artwork:  s.directory.Artwork,
 		PageURL:  s.urls.ForSender,
@@ -91,6 +90,7 @@ func (s *Server) assemblePages() (err error) {
 		Cookies:       s.auth.Cookies,
 		Captcha:       s.auth.Captcha,
 		Attachments:   &attachment.Store{Blobs: deps.Admin},
+		Meter:         s.meter,
 		FileRequests:  s.metrics.fileRequests,
 		Settings:      deps.Board.Settings,
 		MaySeeBoard:   s.access.maySeeBoard,
@@ -197,7 +197,6 @@ func (s *Server) assembleAdmin() {
 		Exporter:           deps.Exporter,
 		Registry:           deps.Names,
 		Auth:               s.auth,
-		Clients:            s.clients,
 		Problems:           s.problems,
 		Log:                s.log,
 		CatchUp:            s.catchUp.atDesk,

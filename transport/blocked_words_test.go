@@ -89,6 +89,8 @@ func TestWordsArePreviewedBeforeTheyAreSaved(t *testing.T) {
 			`{"word":"f***","masked":true},{"word":"ratn*","longer":["Ratna"]}],"left_out":[],"blocked_by":"worm"}`,
 		`{"text":"idiot\n---","name":"Idiots"}`: `{"words":[{"word":"idiot"}],` +
 			`"left_out":[{"line":2,"text":"---","reason":"not_a_word"}]}`,
+		`{"text":"newt\ntoads?"}`: `{"words":[{"word":"newt"}],` +
+			`"left_out":[{"line":2,"text":"toads?","reason":"syntax"}]}`,
 		`{"text":"x,toad\ny,newt","columns":["","word"]}`: `{"words":[{"word":"toad"},{"word":"newt"}],"left_out":[],` +
 			`"table":{"rows":[["x","toad"],["y","newt"]],"columns":["","word"]}}`,
 	} {
@@ -97,6 +99,12 @@ func TestWordsArePreviewedBeforeTheyAreSaved(t *testing.T) {
 		}
 	}
 	wantStatus(t, "a name with a word that was only previewed", h.login("Worm"), 200)
+	var patterns strings.Builder
+	for i := range 2000 {
+		fmt.Fprintf(&patterns, `%drats?\n`, i)
+	}
+	refusal := wantProblem(t, "many patterns", preview(`{"text":"`+patterns.String()+`"}`), 400, problem.BadRequest)
+	wantContain(t, refusal.Detail, "looks like a pattern")
 	wantProblem(t, "too long", preview(`{"text":"`+strings.Repeat(`rat\n`, 100_000)+`"}`), 413, problem.TooLarge)
 }
 

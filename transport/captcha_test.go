@@ -136,8 +136,8 @@ func TestCaptchaIsCheckedOncePerRequest(t *testing.T) {
 	h, provider := startCaptcha(t)
 	h.authHeader(h.login("Ann"))
 	h.patchSettings(`"captcha":true,"private":true`)
-	wantProblem(t, "a stranger", h.login("ann"), 403, problem.Captcha)
-	wantProblem(t, "a person", h.login("ann", solved(provider)), 409, problem.NameTaken)
+	wantProblem(t, "a stranger", h.login("ann", h.roomCode()), 403, problem.Captcha)
+	wantProblem(t, "a person", h.login("ann", h.roomCode(), solved(provider)), 409, problem.NameTaken)
 }
 
 // The provider answers only when it has all calls, so they are really made at once.

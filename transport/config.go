@@ -85,7 +85,7 @@ type Config struct {
 	// Connections above the limit get an error response. Above twice the limit, they are closed without one.
 	ConnectionsPerAddress int
 	// RequestsPerSecond bounds the HTTP requests of one address, with a burst of one second's worth.
-	// The live feed and chunks have a larger limit of their own.
+	// The live feed and chunks have a larger limit of their own. Above its default, it also raises limit.WorkPerWindow.
 	RequestsPerSecond int
 	// SignInsPerHour bounds the identities handed out to one IPv4 address or IPv6 /56, with a burst of one hour's worth.
 	// An IPv4 /24 or IPv6 /48 gets twice as many.
@@ -99,7 +99,8 @@ type Config struct {
 	EventStreamsMax int
 	// EventStreamsPerAddress bounds the event streams of one address. More get 429.
 	EventStreamsPerAddress int
-	// Memory sizes the caches of past boards and pictures. While it is short, new past boards and heat maps get "busy".
+	// Memory sizes the caches of past boards and pictures, and bounds what slow downloads hold.
+	// While it is short, new past boards and heat maps get "busy".
 	Memory memlimit.Limit
 
 	// MessagesPerSecond bounds what one session may send, pings included, with a burst of one second's worth.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -48,8 +49,6 @@ type BoardReader interface {
 	Duties() duty.Set
 	// AwaitCurrent waits until the node has the duties, and the newest settings that it has heard of, or returns false.
 	AwaitCurrent(ctx context.Context, needed duty.Set) bool
-	// Saturated reports whether a crowd and its placements fill the processors of a node of a cluster.
-	Saturated() bool
 	// SetAccessCheck sets the function that closes the websockets of those who may no longer see the board.
 	SetAccessCheck(check func())
 	// SetDemand sets the function that says whether a balancer uses this node, and whether the node is full.
@@ -108,6 +107,8 @@ type Deps struct {
 	Certificates Certificates
 	// Listen opens the listener for an address of the Config. Without it, the server listens on TCP.
 	Listen func(address string) (net.Listener, error)
+	// ProcessorTime is the clock by which costly requests are charged. Without it, the server uses cputime.Used.
+	ProcessorTime func() time.Duration
 	// Drain asks the process to drain and exit, and must not block. Without it, requests to drain are refused.
 	Drain func()
 	// DrainMember asks any member of the cluster to drain and exit. Without it, the operators' page cannot drain.

@@ -7,10 +7,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
-	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/picture"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/stream"
 )
@@ -18,7 +16,6 @@ import (
 // eventStream has the route of the event stream. Package stream sends the events.
 type eventStream struct {
 	streams *stream.Server
-	clients *limit.Clients
 	access  *access
 	board   BoardReader
 }
@@ -27,10 +24,6 @@ type eventStream struct {
 func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 	request, err := readStreamRequest(r)
 	if err != nil {
-		return err
-	}
-	// For the rate limit, opening a stream counts as much as reading a page of a history.
-	if err := e.clients.TakeCost(r, histories.Cost); err != nil {
 		return err
 	}
 	signedOut := e.access.signedOutCheck(r)

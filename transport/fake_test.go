@@ -26,7 +26,6 @@ type operations interface {
 
 // fakeSystem stands in for the actors and records their calls. It has few of the operators' methods: their tests use startReal.
 type fakeSystem struct {
-	saturated     atomic.Bool
 	sheds         atomic.Bool
 	lacksSettings atomic.Bool
 	lostDuties    atomic.Uint32 // a duty.Set
@@ -315,8 +314,6 @@ func (f *fakeSystem) OtherWatchers() int         { return 0 }
 func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
-
-func (f *fakeSystem) Saturated() bool { return f.saturated.Load() }
 
 func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {
 	return f.Duties().Has(needed) && !f.lacksSettings.Load()

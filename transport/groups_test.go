@@ -128,7 +128,7 @@ func TestEditsOfAGroup(t *testing.T) {
 	read := h.do("GET", path, "")
 	wantStatus(t, "a cache that has the group", h.do("GET", path, "", "If-None-Match: "+read.Header.Get("ETag")), 304)
 	picture := h.do("GET", path+"/pictures/"+g.Templates[0].Picture, "")
-	if string(picture.body) != "\x00\xff\xff\xff" || picture.Header.Get("Cache-Control") != "public, max-age=600" || read.Header.Get("Cache-Control") != "public, max-age=1" {
+	if string(picture.body) != "\x00\xff\xff\xff" || picture.Header.Get("Cache-Control") != "public, max-age=600, s-maxage=60" || read.Header.Get("Cache-Control") != "public, max-age=1" {
 		t.Errorf("the picture is %q with %v, and the group has %v", picture.body, picture.Header, read.Header)
 	}
 

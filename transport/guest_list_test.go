@@ -111,7 +111,7 @@ func TestEachListedGuestGetsANameOfTheirOwn(t *testing.T) {
 // A second card would let a banned pupil paint again, and would split another pupil's tiles between two names.
 func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
 	h := startRealNamed(t, "")
-	h.useLink(h.invite(`{"names":["Ann","Ben","Cleo","Dev","Eli","Fay","Gus","Thomas"]}`))
+	h.useLink(h.invite(`{"names":["Ann","Ben","Cleo","Dev","Eli","Fay","Gus","Thomas","Zoë O'Neil"]}`))
 	soonMs := time.Now().Add(200 * time.Millisecond).UnixMilli()
 	h.invite(fmt.Sprintf(`{"names":["Ida"],"expires_ms":%d}`, soonMs))
 	for _, change := range []struct{ path, body string }{
@@ -133,6 +133,7 @@ func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
 	for list, want := range map[string]string{
 		"Ann,Ben,Cleo,Dev,Eli,Fay,Gus,Ida,Thomas,Zoe": "[Zoe]",
 		"ben,CLEO,gus,Gustav 2":                       "[Gustav 2]",
+		"Zoë O’Neil":                                  "[]",
 		"Gustav,Tom":                                  "[]",
 		"Thomas,Tom":                                  "[Tom 2]",
 		"Tom,Thomas":                                  "[Tom 2]",
@@ -154,18 +155,21 @@ func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
 
 func TestHostChoosesTheColumnsOfAPastedTable(t *testing.T) {
 	h := startRealNamed(t, "")
-	h.invite(`{"names":["Ann"]}`)
+	h.invite(`{"names":["Ann","Ed2015"]}`)
 	preview := func(text, more string) response {
 		return h.admin("POST", "/admin/v1/invites/preview", fmt.Sprintf(`{"text":%q%s}`, text, more))
 	}
-	const classes = "7a\t7b\nAnn\tBob\nCy\tdi@example.org"
-	const rows = `"table":{"rows":[["7a","7b"],["Ann","Bob"],["Cy","di@example.org"]],`
+	const classes = "7a\t7b:\nAnn\tBob\nCy\tdi@example.org"
+	const rows = `"table":{"rows":[["7a","7b:"],["Ann","Bob"],["Cy","di@example.org"]],`
 	for _, c := range []struct{ text, more, want string }{
 		{classes, "", `{"guests":[],"left_out":[],` + rows + `"columns":["",""]}}`},
 		{classes, `,"columns":["","name"]`, `{"guests":[{"listed":"Bob","name":"Bob","invited":false}],"left_out":[` +
-			`{"line":1,"text":"7b","reason":"title","name":"7b"},` +
-			`{"line":3,"text":"di@example.org","reason":"address"}],` + rows + `"columns":["","name"]}}`},
+			`{"line":1,"text":"7b:","reason":"title","name":"7b:"},` +
+			`{"line":3,"text":"di@example.org","reason":"address","name":"di@example.org"}],` +
+			rows + `"columns":["","name"]}}`},
 		{"Ann", "", `{"guests":[{"listed":"Ann","name":"Ann","invited":true}],"left_out":[]}`},
+		{"Ed2015\nFlo2015", "", `{"guests":[{"listed":"Ed2015","name":"Ed2015","invited":true}],` +
+			`"left_out":[{"line":2,"text":"Flo2015","reason":"row","name":"Flo2015"}]}`},
 		{"\n\n", "", `{"guests":[],"left_out":[]}`},
 	} {
 		if got := strings.TrimSpace(string(preview(c.text, c.more).body)); got != c.want {
@@ -182,10 +186,11 @@ func TestHostChoosesTheColumnsOfAPastedTable(t *testing.T) {
 func TestUnclearListsAreRefused(t *testing.T) {
 	h := startRealNamed(t, "")
 	for text, want := range map[string]string{
-		"Class 7b\nAnn <ann@example.org>\nGuests\nBob": `[{"listed":"Ann","name":"Ann","invited":false},{"listed":"Bob",`,
-		"Ann\nbob@example.org":                         "in place of the mail address",
-		"Ann\tA+\nBob\tC":                              "line 1 has 2 columns",
-		"Class 7b\n\n":                                 "no names",
+		"Name\nAnn <ann@example.org>\nBob": `[{"listed":"Ann","name":"Ann","invited":false},{"listed":"Bob",`,
+		"Ann\nbob@example.org":             "write a name in its place",
+		"Ann\nGuests\nBob":                 "looks like a title",
+		"Ann\tA+\nBob\tC":                  "line 1 has 2 columns",
+		"Name\n\n":                         "no names",
 	} {
 		wantContain(t, string(h.admin("POST", "/admin/v1/invites/parse", fmt.Sprintf(`{"text":%q}`, text)).body), want)
 	}

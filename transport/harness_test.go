@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/netip"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -220,10 +221,13 @@ func (h *harness) admin(method, path, body string, header ...string) response {
 
 const contentJSON = "Content-Type: application/json"
 
-// openRegistry opens the registry of names on a store.
-func openRegistry(t testing.TB, st store.Store, mode auth.Mode) *people.Service {
+// openRegistry opens the registry of names on a store. The board has seen the known users, whose names are their IDs.
+func openRegistry(t testing.TB, st store.Store, mode auth.Mode, known ...board.UserID) *people.Service {
 	t.Helper()
-	registry, err := people.Open(t.Context(), people.Config{Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler)})
+	registry, err := people.Open(t.Context(), people.Config{
+		Store: st, SignIn: string(mode), Log: slog.New(slog.DiscardHandler),
+		KnownUser: func(_ context.Context, user board.UserID) (bool, error) { return slices.Contains(known, user), nil },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -93,20 +93,9 @@ func (s *Server) Warnings() []string {
 	}
 	add(s.deps.Groups.Warnings()...)
 	add(s.deps.Workers.Warnings()...)
-	add(s.PrivacyWarning())
 	add(s.auth.Captcha.Warning())
 	if s.deps.Warnings != nil {
 		add(s.deps.Warnings()...)
 	}
 	return warnings
-}
-
-// PrivacyWarning returns a warning if the board is private although everybody can sign in, or else "".
-func (s *Server) PrivacyWarning() string {
-	access := s.auth.Identifier.Access()
-	if !access.Private || access.Players != board.AudienceAnybody {
-		return ""
-	}
-	return "the board is private, but anybody can sign in and see it. " +
-		"Set a room code or a list of names, or start placed with --auth=invite"
 }

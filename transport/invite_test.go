@@ -15,11 +15,11 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-func startInvites(t *testing.T) (*harness, *mem.Store) {
+func startInvites(t *testing.T, known ...board.UserID) (*harness, *mem.Store) {
 	t.Helper()
 	st := mem.NewShared(mem.NewData())
 	return startWith(t, func(cfg *Config) { cfg.Auth, cfg.PublicURL = auth.Invite, "https://board.example.org/" },
-		func(deps *Deps) { deps.Names = openRegistry(t, st, auth.Invite) }), st
+		func(deps *Deps) { deps.Names = openRegistry(t, st, auth.Invite, known...) }), st
 }
 
 // useLink signs in by a personal link and returns the token.
@@ -96,7 +96,7 @@ func TestInviteSignsIn(t *testing.T) {
 
 // TestSignedOutSessionCannotPlace: once a name has an owner, the open sessions of others who used it place nothing more.
 func TestSignedOutSessionCannotPlace(t *testing.T) {
-	h := start(t, nil)
+	h := startWith(t, nil, func(deps *Deps) { deps.Names = openRegistry(t, mem.New(), auth.Open, "Ann") })
 	in, _ := wantSignIn(t, h.do("POST", "/api/login/Ann", ""))
 	ws := h.dial("Authorization: Bearer " + in.Token)
 	next(t, ws)
@@ -111,7 +111,7 @@ func TestSignedOutSessionCannotPlace(t *testing.T) {
 // TestTokenNeedsValidInvite: a correctly signed token also needs a valid invite, however it is sent.
 // If the invite cannot be checked, the cookie is kept.
 func TestTokenNeedsValidInvite(t *testing.T) {
-	h, st := startInvites(t)
+	h, st := startInvites(t, "Ann", "Bob")
 	h.invite(`{"names":["Ann"]}`)
 	place := []string{"Idempotency-Key: a", contentJSON}
 	ways := func(user string) map[string][]string {

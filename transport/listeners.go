@@ -81,7 +81,8 @@ type listeners struct {
 	closed  bool
 }
 
-func listenTCP(address string) (net.Listener, error) {
+// ListenTCP is the default of Deps.Listen. It returns a *net.TCPListener.
+func ListenTCP(address string) (net.Listener, error) {
 	// The kernel's keep-alive probes are off: sessions have pings, and requests have timeouts.
 	config := net.ListenConfig{KeepAlive: -1}
 	return config.Listen(context.Background(), "tcp", address)

@@ -94,7 +94,7 @@ func (s *Server) dispatch(w http.ResponseWriter, r *http.Request) {
 	private := s.access.private()
 	if !private && r.URL.Path == boardPath && isRead(r.Method) { // the busiest route skips the mux
 		s.metrics.boardRequests.Inc()
-		if err := s.liveboard.GetBoard(w, r); err != nil {
+		if err := s.liveboard.GetBoard(s.clients.CountDownloads(w, r), r); err != nil {
 			s.problems.Write(w, r, err)
 		}
 		return
@@ -117,8 +117,11 @@ func (s *Server) dispatch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer leave()
+	if r.Method == http.MethodGet { // only reads have large responses
+		w = s.clients.CountDownloads(w, r)
+	}
 	if private {
-		writer := &privateWriter{ResponseWriter: w}
+		writer := &privateWriter{ResponseWriter: w, isPage: problem.Navigates(r)}
 		defer writer.markPrivate() // for a handler that writes nothing
 		w = writer
 	}

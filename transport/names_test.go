@@ -18,13 +18,13 @@ import (
 )
 
 // startNamed starts a node of a board that keeps names. Nodes with the same core share the registry.
-func startNamed(t *testing.T, core *mem.Data, mode auth.Mode, change func(*Config)) *harness {
+func startNamed(t *testing.T, core *mem.Data, mode auth.Mode, change func(*Config), known ...board.UserID) *harness {
 	t.Helper()
 	h := startWith(t, func(cfg *Config) {
 		if cfg.Auth = mode; change != nil {
 			change(cfg)
 		}
-	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.NewShared(core), mode) })
+	}, func(deps *Deps) { deps.Names = openRegistry(t, mem.NewShared(core), mode, known...) })
 	h.fake.known = []board.UserID{}
 	h.patchSettings(`"keep_names":true`)
 	return h
@@ -184,7 +184,7 @@ func TestPasswordOf2017ProvesAName(t *testing.T) {
 }
 
 func TestOldTokensBringNoRole(t *testing.T) {
-	h := startNamed(t, mem.NewData(), auth.Open, nil)
+	h := startNamed(t, mem.NewData(), auth.Open, nil, "Ada")
 	old, ada := bearerHeader(h.token("Ada")), bearerHeader(h.withRole("Ada", board.RoleHost))
 	h.wantMe(ada, "Ada/host")
 	renewed, _ := wantSignIn(t, h.do("POST", "/api/v1/anonymous", "", old))

@@ -22,6 +22,7 @@ var openToStrangers = []string{
 	"GET /{$}", "GET /livez", "GET /readyz", "GET /api/v1/sign-in", "GET /api/v1/me", "POST /api/v1/link", "POST /api/logout",
 	"POST /api/v1/anonymous", "POST /api/login/{name}", "POST /api/login", "POST /post/login", "POST /api/v1/invite", "POST /api/v1/session",
 	"GET /api/v1/accounts/{provider}", "GET /api/v1/accounts/{provider}/back", "POST /api/v1/accounts/name",
+	"POST /api/v1/projector",
 	"POST /api/place/drawrect.json", // it needs the admin token
 }
 
@@ -136,7 +137,9 @@ func TestPrivateBoardEndsTheConnectionsOfStrangers(t *testing.T) {
 // No list has a visitor who only opened the page, so the host could not sign them out.
 func TestPrivateGuestListShutsOutAnonymousVisitors(t *testing.T) {
 	h := startRealNamed(t, "")
-	visitor, invited, named := h.authHeader(h.newGuest()), h.authHeader(h.newGuest()), h.join("Early")
+	invited, named := h.authHeader(h.newGuest()), h.join("Early")
+	wantStatus(t, "a room code", h.admin("POST", "/admin/v1/room", `{"on":true}`), 200)
+	visitor := h.authHeader(h.newGuest(h.roomCode()))
 	h.paintAs(invited, 3, 3)
 	before, _ := h.me(invited)
 	socket, awaitEnd := h.dial(visitor), h.listen(t, visitor)
@@ -153,7 +156,7 @@ func TestPrivateGuestListShutsOutAnonymousVisitors(t *testing.T) {
 	h.awaitSessions(1)
 	wantStatus(t, "a named player", h.do("GET", boardPath, "", named), 200)
 	wantProblem(t, "the board", h.do("GET", boardPath, "", visitor), 401, problem.Private)
-	wantProblem(t, "a renewal", h.do("POST", "/api/v1/anonymous", "", visitor), 403, problem.Auth)
+	wantProblem(t, "a renewal", h.do("POST", "/api/v1/anonymous", "", visitor, h.roomCode()), 403, problem.Auth)
 	for _, name := range []string{"Early", "Zoe"} {
 		wantProblem(t, "the name "+name, h.login(name, visitor), 403, problem.Auth)
 	}
@@ -165,28 +168,6 @@ func TestPrivateGuestListShutsOutAnonymousVisitors(t *testing.T) {
 	}
 	h.setPrivate(false)
 	h.paintAs(visitor, 2, 2)
-}
-
-func TestPrivateBoardWithOpenSignIn(t *testing.T) {
-	h := startRealNamed(t, "")
-	ann := h.join("Ann")
-	h.setPrivate(true)
-	warnings := func() string { return fmt.Sprint(adminGet[board.Status](h, "/admin/v1/status").Warnings) }
-	for _, hasList := range []bool{true, false} {
-		h.patchSettings(fmt.Sprintf(`"invites_only":%t`, hasList))
-		h.settings()
-		if strings.Contains(warnings(), "anybody can sign in") == hasList {
-			t.Errorf("with invites_only %t, the warnings are %s", hasList, warnings())
-		}
-	}
-	wantStatus(t, "a room code", h.admin("POST", "/admin/v1/room", `{"on":true}`), 200)
-	if strings.Contains(warnings(), "anybody can sign in") {
-		t.Errorf("with a room code, the warnings are %s", warnings())
-	}
-	for _, name := range []string{"Ann", "Zoe"} { // the answer must not tell which name exists
-		wantProblem(t, name, h.login(name), 403, problem.Room)
-	}
-	wantStatus(t, "a member", h.login("Ann", ann), 200)
 }
 
 // In every sign-in mode, members can read a private board, and nobody else can. A ban stops only what a member does.

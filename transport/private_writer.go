@@ -11,6 +11,8 @@ import (
 // privateWriter keeps the responses of a private board out of shared caches, whatever their handlers have allowed.
 type privateWriter struct {
 	http.ResponseWriter
+	// isPage says that a browser will show the response. Its Back button would show a stored copy without asking.
+	isPage bool
 	marked bool
 }
 
@@ -21,7 +23,7 @@ func (w *privateWriter) markPrivate() {
 	}
 	w.marked = true
 	cacheControl := respond.CacheRevalidate // the browser asks before each use, so signing out takes effect at once
-	if strings.Contains(w.Header().Get("Cache-Control"), "no-store") {
+	if w.isPage || strings.Contains(w.Header().Get("Cache-Control"), "no-store") {
 		cacheControl = httpjson.CacheNone
 	}
 	w.Header().Set("Cache-Control", cacheControl)

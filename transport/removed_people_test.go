@@ -170,12 +170,12 @@ func (h *harness) wantSignOut(t *testing.T, name board.UserID, credentials strin
 
 func TestTheStaffSignsOutPlayersWithoutALink(t *testing.T) {
 	h := startReal(t, nil, nil)
-	guest, bystander := h.newGuest(), h.authHeader(h.newGuest())
-	visitor, bot := h.authHeader(guest), h.authHeader(h.do("POST", "/api/login/bot", ""))
+	code := "Placed-Room: " + h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code")
+	guest, bystander := h.newGuest(code), h.authHeader(h.newGuest(code))
+	visitor, bot := h.authHeader(guest), h.authHeader(h.do("POST", "/api/login/bot", "", code))
 	id := board.UserID(h.stringField(guest, "user"))
 	h.paintAs(visitor, 1, 1)
 	h.paintAs(bot, 2, 2)
-	code := "Placed-Room: " + h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code")
 
 	both := `{"invites":["bot","nobody"]}`
 	wantProblem(t, "an unknown name", h.admin("POST", "/admin/v1/invites/revoke", both), 404, problem.NotFound)

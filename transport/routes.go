@@ -39,7 +39,7 @@ func (s *Server) publicRoutes() []route.Route {
 		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.liveboard.GetBoardPNG},
 		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.liveboard.GetOverview},
 		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.liveboard.GetChunk},
-		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Handle: s.liveboard.GetTile},
+		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Costly: true, Handle: s.liveboard.GetTile},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.events.getEvents},
 
 		// Placing. The user's actor enforces bans, so the POST takes everybody who is signed in.
@@ -55,8 +55,14 @@ func (s *Server) publicRoutes() []route.Route {
 		},
 
 		// The past.
-		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone, Handle: s.histories.GetTileHistory},
-		{Method: "GET", Path: "/api/v1/users/{user}/history", Role: route.Anyone, Handle: s.histories.GetUserHistory},
+		{
+			Method: "GET", Path: "/api/v1/tiles/{x}/{y}/history", Role: route.Anyone,
+			Costly: true, Handle: s.histories.GetTileHistory,
+		},
+		{
+			Method: "GET", Path: "/api/v1/users/{user}/history", Role: route.Anyone,
+			Costly: true, Handle: s.histories.GetUserHistory,
+		},
 		{Method: "GET", Path: "/api/v1/past/{epoch}", Role: route.Anyone, Handle: s.past.GetSpan},
 		{Method: "GET", Path: "/api/v1/past/{epoch}/board", Role: route.Anyone, Handle: s.past.GetBoard},
 		{Method: "GET", Path: "/api/v1/past/{epoch}/board.png", Role: route.Anyone, Handle: s.past.GetBoardPNG},
@@ -70,7 +76,7 @@ func (s *Server) publicRoutes() []route.Route {
 
 		// Rankings, and the directory of groups.
 		{Method: "GET", Path: "/api/v1/rankings", Role: route.Anyone, Handle: s.rankings.GetRankings},
-		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Handle: s.rankings.GetOwnRanks},
+		{Method: "GET", Path: ownRanksPath, Role: route.SignedIn, Costly: true, Handle: s.rankings.GetOwnRanks},
 		{Method: "GET", Path: "/api/v1/directory", Role: route.Anyone, Handle: s.directory.GetDirectory},
 
 		// The page. Its other files are not routes: see Server.dispatch.
@@ -91,7 +97,7 @@ func (s *Server) publicRoutes() []route.Route {
 
 		// What the node says about itself.
 		{Method: "GET", Path: configPath, Role: route.Anyone, CatchUp: route.AlsoPublic, Handle: s.about.GetConfig},
-		{Method: "GET", Path: "/api/v1/openapi.yaml", Role: route.Anyone, Handle: s.about.GetOpenAPI},
+		{Method: "GET", Path: "/api/v1/openapi.yaml", Role: route.Anyone, Costly: true, Handle: s.about.GetOpenAPI},
 	}
 }
 
@@ -168,7 +174,9 @@ func (s *Server) metricsRoute(role route.Role) route.Route {
 // newPublicMux returns all routes of the public listener.
 func (s *Server) newPublicMux() *route.Mux {
 	mux := route.NewMux(s.problems)
-	players := route.Mount{Identify: s.access.identify, Refuse: s.refuseCaller, CatchUp: s.catchUp.onPublicRoute}
+	players := route.Mount{
+		Identify: s.access.identify, Refuse: s.refuseCaller, CatchUp: s.catchUp.onPublicRoute, Meter: s.metered,
+	}
 	mux.Add(players, s.publicRoutes()...)
 	mux.Add(players, s.healthRoutes()...)
 	mux.Add(players, s.live.Routes()...)           // the live feed

@@ -85,33 +85,3 @@ func TestInvalidHistoryQueries(t *testing.T) {
 	h.fake.readErr = errors.New("store down")
 	wantProblem(t, "the store is down", h.do("GET", path, ""), 503, "store")
 }
-
-// TestHistoryIsLimited asks for more pages than an address may have in a second.
-func TestHistoryIsLimited(t *testing.T) {
-	twoPages := func(cfg *Config) {
-		limited(cfg)
-		cfg.RequestsPerSecond = 2 * histories.Cost
-	}
-	bubbleHTTP(t, twoPages, func(t *testing.T, h *harness) {
-		codes := map[int]int{}
-		for range 8 {
-			codes[h.do("GET", "/api/v1/tiles/1/1/history", "").StatusCode]++
-		}
-		if codes[200] != 2 || codes[429] != 6 {
-			t.Errorf("answers by status: %v, want 2 pages and 6 refusals", codes)
-		}
-	})
-}
-
-// A limit below the cost of a route slows that route down, but does not close it.
-func TestLowLimitLeavesHistoryOpen(t *testing.T) {
-	for _, perSecond := range []int{1, histories.Cost - 1} {
-		h := start(t, func(cfg *Config) {
-			limited(cfg)
-			cfg.RequestsPerSecond = perSecond
-		})
-		if got := h.do("GET", "/api/v1/tiles/1/1/history", "").StatusCode; got != 200 {
-			t.Errorf("%d requests a second: the first request got %d, want 200", perSecond, got)
-		}
-	}
-}

@@ -79,6 +79,7 @@ var scenarios = []scenario{
 	{stranger, "POST /api/login/zoe", "", 200},
 	{stranger, "POST /api/v1/invite", `{"invite":"x"}`, 403}, // this is no link of the board
 	{stranger, "POST /api/v1/link", "", 200},
+	{stranger, "POST /api/v1/projector", `{"pass":"x"}`, 403},
 	{signedIn, "POST /api/v1/me/erase", `{"name":"somebody else"}`, 409},
 	{stranger, "POST /api/v1/session", "", 403},
 	{stranger, "GET /api/v1/accounts/x", "", 403},

@@ -56,6 +56,7 @@ type Server struct {
 	clients     *limit.Clients
 	crossOrigin *http.CrossOriginProtection
 	admission   *admission
+	meter       *limit.Meter
 	auth        *auth.Authenticator
 	blocklist   *blocklist.Filter
 	access      *access

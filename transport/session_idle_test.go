@@ -52,17 +52,8 @@ func TestIdleTimeout(t *testing.T) {
 
 // In a crowd, a write costs the same at any size, so a ping of its own would cost as much as a round of frames.
 func TestPingSharesTheWriteOfAMessage(t *testing.T) {
-	checkPings(t, false, []time.Duration{24, 48, 72, 102})
-}
-
-func TestSaturatedNodePingsLessOften(t *testing.T) {
-	checkPings(t, true, []time.Duration{40, 80, 120, 150})
-}
-
-// checkPings sends a message every 8 s, and checks at which seconds the pings come.
-func checkPings(t *testing.T, saturated bool, want []time.Duration) {
+	want := []time.Duration{24, 48, 72, 102} // seconds, if a message comes every 8 s
 	bubble(t, nil, func(t *testing.T, b *bubbleServer) {
-		b.fake.saturated.Store(saturated)
 		r := b.dial(t)
 		r.readFrame() // hello
 		synctest.Wait()

@@ -3,6 +3,7 @@ package transport
 import (
 	"crypto/tls"
 	"log/slog"
+	"net"
 	"net/http"
 	"strings"
 
@@ -19,7 +20,10 @@ import (
 // Standby answers on both addresses of a node that has no board yet, until stop is called.
 // /livez succeeds, so that no supervisor kills the node. Every other request gets status 503 and the reason.
 // After stop, the addresses are free for a Server.
-func Standby(cfg Config, log *slog.Logger, reason string) (stop func(), err error) {
+// The function listen is like Deps.Listen, but must not be nil.
+func Standby(
+	cfg Config, listen func(address string) (net.Listener, error), log *slog.Logger, reason string,
+) (stop func(), err error) {
 	var tlsConfig *tls.Config
 	if cfg.CertFile != "" {
 		pair, err := textfile.ReadKeyPair(cfg.CertFile, cfg.KeyFile)
@@ -28,7 +32,7 @@ func Standby(cfg Config, log *slog.Logger, reason string) (stop func(), err erro
 		}
 		tlsConfig = &tls.Config{Certificates: []tls.Certificate{pair}}
 	}
-	bound := &listeners{cfg: &cfg, log: log, listen: listenTCP}
+	bound := &listeners{cfg: &cfg, log: log, listen: listen}
 	if err := bound.open(); err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ func TestStandbyFreesTheSecondAddress(t *testing.T) {
 	probe.Close()
 	cfg := testConfig()
 	cfg.SecondListen = probe.Addr().String()
-	stop, err := Standby(cfg, slog.New(slog.DiscardHandler), "no board yet")
+	stop, err := Standby(cfg, ListenTCP, slog.New(slog.DiscardHandler), "no board yet")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,12 +39,20 @@ type Subscribe struct {
 	Resume *Resume   // nil: a client without a board
 }
 
-// Resume names the last frame that a client has applied.
+// Resume says what a returning client already has. It names the last frame that the client has applied, or, if
+// ResumeAfter has made it, a time.
 type Resume struct {
 	Epoch       uint64
-	Incarnation uint64 // as in Hello
+	Incarnation uint64 // as in Hello, where it is never 0
 	Tick        uint64 // the frame's number
 }
+
+// ResumeAfter returns the Resume of a client that was up to date missedMs ago. Any node of the board can answer it,
+// while the number of a frame means something only to the process that made the frame.
+func ResumeAfter(epoch, missedMs uint64) *Resume { return &Resume{Epoch: epoch, Tick: missedMs} }
+
+// MissedMs returns the time that ResumeAfter was given. ok is false if r names a frame.
+func (r Resume) MissedMs() (ms uint64, ok bool) { return r.Tick, r.Incarnation == 0 }
 
 // Place asks for a placement. The user is the session's. X and Y are signed on the wire so that a client's -1 arrives as -1.
 type Place struct {

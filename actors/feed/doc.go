@@ -11,9 +11,10 @@
 //   - A frame has a section for each changed chunk. A section is a run (every placement), a patch (the last colour of
 //     each changed tile) or an image (all tiles; its kind is [wire.SectionSet]).
 //   - A base ([wire.Base]) answers a subscription with the current sequence of each chunk. A subscriber takes those
-//     sequences from its table, which has a [ChunkVersion] for each chunk with placements.
+//     sequences from the [Table] of the newest frame.
 //   - A repair is a frame for one client, with all the changes that the client has missed.
-//   - To resume is to reconnect and receive the missed frames, instead of starting anew.
+//   - To resume is to reconnect and receive the missed frames, instead of starting anew. A client from another node
+//     resumes by a rewind: it gets a base from some seconds ago, and all frames since.
 //   - A [wire.Prepared] is an encoded message, ready for the socket.
 //
 // A reply is a message to one client that no repair can replace, such as [wire.Hello], a status, or the answer to a

@@ -1,88 +1,88 @@
 package feed
 
-import "slices"
+import "math"
 
-// Timing of the writes to a crowd. A write permit lets one subscriber write to all its sessions. After each write, the
-// earliest time of the next permit moves on by a pause. The pause counts from about the start of that write, not from
-// its end. In a round, every subscriber gets one permit.
+// Timing of the writes to a crowd. A write permit lets one subscriber write to all its sessions. In a round, every
+// subscriber gets one permit.
 const (
 	// PollMs is the time between calls of Fanout.Poll in a crowd. Without a crowd, that time is TickMs.
 	PollMs = 25
-	// roundMsMax limits the sum of the pauses in one round. Only an overloaded machine reaches this limit. It is below
+	// roundMsMax limits the length of a round. Only an overloaded machine reaches this limit. It is below
 	// heartbeatMsMax, so that heartbeats can share a write with frames.
 	roundMsMax = 16_000
-	// On a node with at most smallCrowd sessions, smallRoundMsMax replaces roundMsMax. With so few sessions, longer
-	// pauses would save little CPU time.
-	smallCrowd      = 3000
+	// With rounds of saturatedRoundMs or more, a node is saturated. Each subscriber then admits only
+	// admissionsPerRound new viewers in a round.
+	saturatedRoundMs   = roundMsMax / 2
+	admissionsPerRound = 6
+	// On a node with at most SmallCrowd sessions, smallRoundMsMax replaces roundMsMax. With so few sessions, longer
+	// rounds would save little processor time.
+	SmallCrowd      = 3000
 	smallRoundMsMax = 250
-	// In a crowd, the time between frames grows, so that one write carries about framesPerWrite frames. A longer
+	// In long rounds, the time between frames grows, so that one write carries about framesPerWrite frames. A longer
 	// interval would delay changes, and a shorter one would spend more bytes on frame headers.
 	framesPerWrite = 8
-	// The pauses leave CPU time for placements. When nobody has placed for quietAfterMs, Fanout stops pausing, and the
-	// subscribers write at full speed.
-	quietAfterMs = 1000
 
+	// A round lasts as long as its writes, times a factor. The factor is stretchIdle on idle processors, and grows by
+	// up to stretchLate as more polls are late.
+	stretchIdle = 2
+	stretchLate = 20
 	// A poll is late if it comes more than pollLateMs after its planned time. The share of late polls is a moving
-	// average over about averageWindow polls.
+	// average over about pollsAveraged polls.
 	pollLateMs    = 5
-	averageWindow = 200
-	// saturatedShare is the share of late polls above which the processors count as full.
-	saturatedShare = 0.1
-
-	// A pause lasts the write's duration times a factor, divided by the number of subscribers that may
-	// write at once.
-	// The factor is pauseFactorIdle on an idle CPU, and grows by up to pauseFactorLate as more polls are late.
-	pauseFactorIdle = 2
-	pauseFactorLate = 20
+	pollsAveraged = 300
+	// The duration of a write is a moving average over about writesAveragedMs, and over at least writesAveragedMin
+	// writes.
+	writesAveragedMs  = 8000
+	writesAveragedMin = 16
 )
 
 // Fanout paces the writes to a crowd, so that processors stay free for placements. The feed actor runs it beside Feed.
 //
-// A subscriber with many sessions collects frames and asks for a write permit. Fanout grants the permits in order, and
-// spaces them out by pauses. If the timer for Poll fires late, the CPU is busy, and the pauses grow. Writes then become
-// fewer and larger. That saves time, because a write costs nearly the same at any size.
+// A subscriber with many sessions collects frames and asks for a write permit. Fanout grants the permits in a fixed
+// order and at a steady beat, because the slowest screens lag by the longest round.
+//
+// On busy processors, writes take longer and the timer for Poll fires late. Placements then wait too, so the rounds
+// slowly grow. Writes become fewer and larger. That saves time, because a write costs nearly the same at any size.
 type Fanout struct {
-	subscribers int // how many subscribers the node has
-	writersMax  int // how many subscribers may hold a permit at once
+	wanted       []bool  // for each subscriber, whether it has asked for a permit
+	writing      []bool  // for each subscriber, whether it holds a permit
+	writers      int     // how many subscribers hold a permit
+	writersMax   int     // how many may hold one at once
+	next         int     // the subscriber whose turn is next
+	nextPermitMs float64 // earliest time of the next permit
 
-	waiting      []permitRequest // oldest first, at most one for each subscriber
-	writing      map[int]int64   // for each subscriber with a permit, when the permit was granted
-	nextPermitMs float64         // earliest time of the next permit
-	hurried      int             // how many more permits cause no pause; see Hurry
-	frameMs      int64           // when Poll last reported that a frame is due
-	placedMs     int64           // when the newest placement reached the feed
-	polledMs     int64           // when Poll was last called
-	lateShare    float64         // the share of recent polls that were late, from 0 to 1
-}
+	roundMs    float64 // the length of a round, as of the last poll
+	logWriteMs float64 // the average of log(1+ms) over recent writes; see Done
+	lateShare  float64 // the share of recent polls that were late, from 0 to 1
 
-type permitRequest struct {
-	subscriber int
-	sinceMs    int64
+	frameMs  int64 // when Poll last reported that a frame is due
+	polledMs int64 // when Poll was last called
+	doneMs   int64 // when Done was last called
+	placedMs int64 // when Placed was last called
 }
 
 // NewFanout returns a Fanout that lets half of the processors write at a time. All its times are monotonic
 // milliseconds.
 func NewFanout(subscribers, processors int) *Fanout {
-	return &Fanout{subscribers: subscribers, writersMax: max(1, processors/2), writing: map[int]int64{}}
+	return &Fanout{
+		wanted:     make([]bool, subscribers),
+		writing:    make([]bool, subscribers),
+		writersMax: max(1, processors/2),
+	}
 }
 
-// Poll records whether this call is late, and reports whether a frame is due. If so, the caller must make that frame.
-// afterMs is the planned time since the previous call.
-func (f *Fanout) Poll(nowMs, afterMs int64) bool {
+// Poll adjusts the length of a round, and reports whether a frame is due. If so, the caller must make that frame.
+// afterMs is the planned time since the previous call, and sessions is the number of the node's sessions.
+func (f *Fanout) Poll(nowMs, afterMs int64, sessions int) bool {
 	late := 0.0
 	if f.polledMs != 0 && nowMs-f.polledMs > afterMs+pollLateMs {
 		late = 1
 	}
-	f.lateShare += (late - f.lateShare) / averageWindow
+	f.lateShare += (late - f.lateShare) / pollsAveraged
 	f.polledMs = nowMs
+	f.roundMs = f.roundLength(sessions)
 
-	frameIntervalMs := int64(TickMs)
-	if len(f.waiting) > 0 && !f.isQuiet(nowMs) {
-		// The longest wait for a permit is an estimate of the time between two writes of one subscriber.
-		longestWaitMs := min(nowMs-f.waiting[0].sinceMs, roundMsMax)
-		frameIntervalMs = max(frameIntervalMs, longestWaitMs/framesPerWrite)
-	}
-	dueMs := f.frameMs + frameIntervalMs
+	dueMs := f.frameMs + max(TickMs, int64(f.roundMs)/framesPerWrite)
 	if nowMs < dueMs-afterMs/2 { // a later poll will be nearer to dueMs
 		return false
 	}
@@ -90,66 +90,69 @@ func (f *Fanout) Poll(nowMs, afterMs int64) bool {
 	return true
 }
 
-// Placed notes that a placement has reached the feed.
+// roundLength returns how long a round should last, in milliseconds.
+func (f *Fanout) roundLength(sessions int) float64 {
+	writesMs := math.Expm1(f.logWriteMs) * float64(len(f.wanted)) / float64(f.writersMax)
+	roundMs := writesMs * (stretchIdle + stretchLate*f.lateShare)
+	if sessions <= SmallCrowd {
+		return min(roundMs, smallRoundMsMax)
+	}
+	return min(roundMs, roundMsMax)
+}
+
+// SubscribeEveryMs returns the time between two first subscriptions that a subscriber answers; 0 for no limit.
+// Viewers wait only for the sake of placements, so a crowd that gathers before an event does not wait.
+func (f *Fanout) SubscribeEveryMs() int64 {
+	placing := f.placedMs != 0 && f.polledMs-f.placedMs < roundMsMax // a saturated node may see none for seconds
+	if !placing || f.roundMs < saturatedRoundMs {
+		return 0
+	}
+	return int64(f.roundMs) / admissionsPerRound
+}
+
+// Placed notes that somebody has placed a tile.
 func (f *Fanout) Placed(nowMs int64) { f.placedMs = nowMs }
 
-func (f *Fanout) isQuiet(nowMs int64) bool { return nowMs-f.placedMs >= quietAfterMs }
-
-// Ask queues a subscriber for a permit, unless it is queued already.
-func (f *Fanout) Ask(nowMs int64, subscriber int) {
-	if !slices.ContainsFunc(f.waiting, func(r permitRequest) bool { return r.subscriber == subscriber }) {
-		f.waiting = append(f.waiting, permitRequest{subscriber, nowMs})
-	}
-}
-
-// Hurry skips the pauses for one round, so that everybody learns of new settings at nearly the same time.
-func (f *Fanout) Hurry() { f.hurried = f.subscribers }
-
-// Saturated reports whether a large crowd competes with placements for the processors, so that many polls are late.
-// sessions is the number of the node's sessions.
-func (f *Fanout) Saturated(nowMs int64, sessions int) bool {
-	placing := f.placedMs != 0 && nowMs-f.placedMs < roundMsMax // a saturated node may see no placement for seconds
-	return sessions > smallCrowd && placing && f.lateShare > saturatedShare
-}
+// Ask notes that a subscriber wants a permit.
+func (f *Fanout) Ask(subscriber int) { f.wanted[subscriber] = true }
 
 // Grant returns the subscribers that may write now. Call Done for each of them.
 func (f *Fanout) Grant(nowMs int64) (subscribers []int) {
-	for len(f.waiting) > 0 && len(f.writing) < f.writersMax && float64(nowMs) >= f.nextPermitMs {
-		next := f.waiting[0].subscriber
-		if _, busy := f.writing[next]; busy { // the subscriber still holds its previous permit
+	for f.writers < f.writersMax && float64(nowMs) >= f.nextPermitMs {
+		next, found := f.nextInTurn()
+		if !found {
 			break
 		}
-		f.waiting = f.waiting[1:]
-		f.writing[next] = nowMs
+		f.wanted[next], f.writing[next] = false, true
+		f.writers++
+		f.next = next + 1
 		subscribers = append(subscribers, next)
+		// A permit that falls due between two polls is granted late. The beat makes up for that, but not for a stall.
+		dueMs := max(f.nextPermitMs, float64(nowMs-TickMs))
+		f.nextPermitMs = dueMs + f.roundMs/float64(len(f.wanted))
 	}
 	return subscribers
 }
 
-// Done takes back a subscriber's permit, and sets a pause in proportion to how long the subscriber wrote. sessions is
-// the number of the node's sessions.
-func (f *Fanout) Done(nowMs int64, subscriber, sessions int) {
-	grantedMs := f.writing[subscriber]
-	delete(f.writing, subscriber)
-	if f.hurried > 0 {
-		f.hurried--
-		return
+// nextInTurn returns the next subscriber that wants a permit and holds none.
+func (f *Fanout) nextInTurn() (subscriber int, found bool) {
+	for i := range f.wanted {
+		subscriber = (f.next + i) % len(f.wanted)
+		if f.wanted[subscriber] && !f.writing[subscriber] {
+			return subscriber, true
+		}
 	}
-	if f.isQuiet(nowMs) {
-		return
-	}
-	roundLimitMs := float64(roundMsMax)
-	backdateMsMax := int64(PollMs) // how long before the grant a pause may begin
-	if sessions <= smallCrowd {
-		roundLimitMs = smallRoundMsMax
-		backdateMsMax = TickMs // even a late poll must not lengthen these short rounds
-	}
-	writeMs := float64(nowMs - grantedMs)
-	pauseMs := writeMs * (pauseFactorIdle + pauseFactorLate*f.lateShare) / float64(f.writersMax)
-	pauseMs = min(pauseMs, roundLimitMs/float64(f.subscribers))
+	return 0, false
+}
 
-	// A permit that falls due between two polls is granted late. To make up for that, the pause counts from when the
-	// permit was due, but from at most backdateMsMax before the grant.
-	pauseStartMs := max(f.nextPermitMs, float64(grantedMs-backdateMsMax))
-	f.nextPermitMs = pauseStartMs + pauseMs
+// Done takes back the permit of a subscriber that has written for tookMs.
+//
+// A write that the kernel interrupts can take fifty times as long as the others. Done averages logarithms, so that such
+// a write hardly changes the beat.
+func (f *Fanout) Done(nowMs int64, subscriber int, tookMs int64) {
+	f.writing[subscriber] = false
+	f.writers--
+	weight := min(float64(nowMs-f.doneMs)/writesAveragedMs, 1.0/writesAveragedMin)
+	f.logWriteMs += weight * (math.Log1p(float64(tookMs)) - f.logWriteMs)
+	f.doneMs = nowMs
 }

@@ -13,15 +13,14 @@ import (
 const (
 	// TickMs is the time between frames. In a crowd it grows (see Fanout).
 	TickMs = 100
-	// ringAgeMsMax and ringBytesMax limit Feed.ring, the recent frames that are kept for clients that resume. The
-	// oldest frames are dropped first.
-	ringAgeMsMax = 60_000
-	ringBytesMax = 4 << 20
 	// chunkRecentMax is how many placements of a chunk are kept for repairs. A client that has missed more gets an
 	// image.
 	chunkRecentMax = 256
 	// imagesRetryMs is how long the feed waits for BlockImages before it asks again.
 	imagesRetryMs = 500
+	// observedTilesMax is how many tiles of one frame the feed lists for observers, if images have changed them. Beyond
+	// that, it lists none and reports a loss.
+	observedTilesMax = 65_536
 )
 
 // Feed holds the node's copy of the board, and encodes its changes as frames. It is the core of the feed actor.
@@ -41,11 +40,11 @@ type Feed struct {
 	chunks      map[board.ChunkID]*chunkCopy
 	dirty       []*chunkCopy            // chunks that have changed since the newest frame
 	gaps        map[board.BlockID]int64 // blocks with missing placements, and when their images were last requested
+	table       Table                   // as of the newest frame
 	hashes      board.Hashes            // the XOR of the hashes of all chunks on the board
 
-	ring            []ringEntry // recent frames, oldest first, for clients that resume
-	ringBytes       int         // the total size of those frames
-	oldestResumable uint64      // the lowest frame number that a client may resume from
+	ring            ring   // recent frames, for clients that reconnect
+	oldestResumable uint64 // the lowest frame number that a client may resume from
 
 	seconds  seconds        // recent changes, for clients that poll
 	sections []wire.Section // scratch space for repairs
@@ -55,11 +54,6 @@ type Feed struct {
 	lost    bool               // the field placed lacks some placements
 
 	out []Effect // the effects of the current call
-}
-
-type ringEntry struct {
-	atMs     int64
-	prepared wire.Prepared
 }
 
 // New returns the core of a feed with an empty board. frameNumber is 0, or the number of the last frame if the actor
@@ -93,6 +87,7 @@ func (f *Feed) SettingsVersion() uint64 { return f.rules.Version() }
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until
 // the next call.
 func (f *Feed) Receive(wallMs int64, message Message) []Effect {
+	clear(f.out) // frees the frames and repairs of the previous call
 	f.out = f.out[:0]
 	switch m := message.(type) {
 	case PlacementsPublished:
@@ -110,10 +105,9 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		reply := RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Prepared: prepared}
 		f.emit(ToSubscriber{m.Subscriber, reply})
 	case GetResume:
-		f.emit(ToSubscriber{m.Subscriber, f.resume(m)})
+		f.emit(ToSubscriber{m.Subscriber, ResumeReply{Session: m.Session, Messages: f.resume(wallMs, m.From)}})
 	case GetSequences:
-		table, hashes := f.table()
-		reply := SequencesReply{Tick: f.frameNumber, Rules: f.rules, Table: table, Hashes: hashes}
+		reply := SequencesReply{Tick: f.frameNumber, Rules: f.rules, Table: f.table, Hashes: f.hashes}
 		f.emit(ToSubscriber{m.Subscriber, reply})
 	case GetColour:
 		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
@@ -191,7 +185,7 @@ func (f *Feed) blockImages(m BlockImages) {
 
 // onTick does the feed's periodic work, and makes a frame if a chunk has changed.
 func (f *Feed) onTick(wallMs int64) {
-	f.trimRing(wallMs)
+	f.ring.trim(wallMs)
 	f.retryGaps(wallMs)
 	if f.nextRules != nil {
 		f.applySettings()
@@ -231,11 +225,11 @@ func (f *Feed) makeFrame(wallMs int64) {
 		return
 	}
 	f.frameNumber++
+	f.table = f.table.with(versions)
 	prepared := wire.Prepare(&wire.Frame{Tick: f.frameNumber, Sections: sections})
-	f.ring = append(f.ring, ringEntry{atMs: wallMs, prepared: prepared})
-	f.ringBytes += len(prepared)
+	f.ring.add(wallMs, prepared, f.wholeBase)
 	f.emit(ToSubscribers{FramePublished{
-		Tick: f.frameNumber, Whole: prepared, Sections: sections, Versions: versions, Hashes: f.hashes,
+		Tick: f.frameNumber, Whole: prepared, Sections: sections, Versions: versions, Table: f.table, Hashes: f.hashes,
 	}})
 }
 
@@ -243,11 +237,12 @@ func (f *Feed) makeFrame(wallMs int64) {
 // which imitates Reddit's API of 2017, needs each placement's user, and frames have no users.
 func (f *Feed) Watch() { f.watched = true }
 
-// recordImageChanges adds the tiles that an image changes to f.placed. A restarted feed does not know which tiles were
-// reported before the restart. So it sets f.lost instead, if it has nothing of the chunk yet.
+// recordImageChanges adds the tiles that an image changes to f.placed. It sets f.lost instead if there are too many, as
+// when the board loads. So does a restarted feed that has nothing of the chunk yet, because it does not know which
+// tiles were reported before the restart.
 func (f *Feed) recordImageChanges(c *chunkCopy, image *board.Tiles) {
 	switch {
-	case !f.watched:
+	case !f.watched || f.lost:
 		return
 	case f.restarted && c.received == 0:
 		f.lost = true
@@ -259,6 +254,9 @@ func (f *Feed) recordImageChanges(c *chunkCopy, image *board.Tiles) {
 			f.placed = append(f.placed, board.PlacedTile{At: c.id.Point(i), Colour: colour})
 		}
 	}
+	if len(f.placed) > observedTilesMax {
+		f.placed, f.lost = f.placed[:0], true
+	}
 }
 
 func (f *Feed) tellObservers() {
@@ -268,9 +266,9 @@ func (f *Feed) tellObservers() {
 	f.placed, f.lost = f.placed[:0], false
 }
 
-// table lists the board's chunks that have placements, sorted by ID. It also computes the board's hashes from them.
-func (f *Feed) table() ([]ChunkVersion, board.Hashes) {
-	var table []ChunkVersion
+// buildTable computes the table and the board's hashes from all chunks.
+func (f *Feed) buildTable() (Table, board.Hashes) {
+	var versions []ChunkVersion
 	var hashes board.Hashes
 	for id, c := range f.chunks {
 		if c.sequence == 0 || !f.rules.Settings().HasChunk(id) {
@@ -278,37 +276,27 @@ func (f *Feed) table() ([]ChunkVersion, board.Hashes) {
 		}
 		hashes.Tiles ^= c.hash
 		hashes.Sequences ^= board.SequenceHash(id, c.sequence)
-		table = append(table, ChunkVersion{Chunk: id, Before: c.sequence, Sequence: c.sequence, TilesHash: c.hash})
+		versions = append(versions, ChunkVersion{Chunk: id, Sequence: c.sequence, TilesHash: c.hash})
 	}
-	slices.SortFunc(table, func(a, b ChunkVersion) int { return cmp.Compare(a.Chunk, b.Chunk) })
-	return table, hashes
+	slices.SortFunc(versions, func(a, b ChunkVersion) int { return cmp.Compare(a.Chunk, b.Chunk) })
+	return Table{}.with(versions), hashes
 }
 
 // applySettings switches to f.nextRules, and tells the subscribers. The board's size may have changed, so it also
-// recomputes the hashes.
+// recomputes the table and the hashes.
 func (f *Feed) applySettings() {
 	old := f.rules.Settings()
 	f.rules, f.nextRules = f.nextRules, nil
-	var table []ChunkVersion
-	table, f.hashes = f.table()
-	f.seconds.recordReappeared(table, old)
+	f.table, f.hashes = f.buildTable()
+	f.seconds.recordReappeared(f.table, old)
 	prepared := wire.Prepare(&wire.SettingsChanged{Tick: f.frameNumber, Settings: f.rules.Record.Public()})
 	// The ring holds only frames, so a client that resumed from an earlier frame would miss the new settings.
-	f.ring, f.ringBytes = nil, 0
 	f.oldestResumable = f.frameNumber + 1
-	f.emit(ToSubscribers{SettingsPublished{
-		Tick: f.frameNumber, Rules: f.rules, Prepared: prepared, Table: table, Hashes: f.hashes,
-	}})
-}
-
-func (f *Feed) trimRing(wallMs int64) {
-	drop := 0
-	for _, frame := range f.ring {
-		if f.ringBytes <= ringBytesMax && wallMs-frame.atMs <= ringAgeMsMax {
-			break
-		}
-		f.ringBytes -= len(frame.prepared)
-		drop++
+	// A rewind needs no settings, because wire.Hello has the newest. But the ring's bases fit only one size of the board.
+	if f.rules.Settings().Bounds() != old.Bounds() {
+		f.ring = ring{}
 	}
-	f.ring = slices.Delete(f.ring, 0, drop)
+	f.emit(ToSubscribers{SettingsPublished{
+		Tick: f.frameNumber, Rules: f.rules, Prepared: prepared, Table: f.table, Hashes: f.hashes,
+	}})
 }

@@ -77,16 +77,17 @@ func (c *chunkCopy) applyReplacement() wire.Section {
 	c.waiting = c.waiting[:0]
 
 	placements := c.sequence - oldSequence
-	if placements > sectionTilesMax {
-		return c.imageSection()
+	if placements <= sectionTilesMax {
+		changed := changedTiles(&oldTiles, &c.tiles)
+		if isSafePatch(int(placements), len(changed)) {
+			return wire.Section{
+				Chunk: c.id, Kind: wire.SectionPatch, Tiles: changed, Width: widthOf(changed), Advance: placements,
+			}
+		}
 	}
-	changed := changedTiles(&oldTiles, &c.tiles)
-	if !isSafePatch(int(placements), len(changed)) {
-		return c.imageSection()
-	}
-	return wire.Section{
-		Chunk: c.id, Kind: wire.SectionPatch, Tiles: changed, Width: widthOf(changed), Advance: placements,
-	}
+	section := c.imageSection()
+	c.packed = nil // a start replaces every chunk, and would leave a second copy of the whole board
+	return section
 }
 
 // isSafePatch reports whether the tiles that differ between two images can stand for the placements between them.

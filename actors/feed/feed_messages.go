@@ -42,11 +42,11 @@ type GetRepair struct {
 	Chunks     []wire.ChunkAt
 }
 
-// GetResume asks for the frames after frame number Tick. From: a subscriber. Answer: ResumeReply.
+// GetResume asks for what a returning client has missed. From: a subscriber. Answer: ResumeReply.
 type GetResume struct {
 	Subscriber int
 	Session    wire.SessionID
-	Tick       uint64
+	From       wire.Resume
 }
 
 // GetSequences asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer:

@@ -11,25 +11,6 @@ import (
 
 // This file answers requests from the feed's copy of the board.
 
-// resume returns the frames after frame number m.Tick. The reply is not OK unless the ring still holds all of them.
-func (f *Feed) resume(m GetResume) ResumeReply {
-	r := ResumeReply{Session: m.Session, Tick: f.frameNumber}
-	if f.nextRules != nil {
-		// A subscriber that has just started may already have sent nextRules to the client, in wire.Hello. If those
-		// settings shrink the board, the client has dropped chunks. Only a new base gives it their sequences again.
-		return r
-	}
-	missed := f.frameNumber - m.Tick
-	if m.Tick > f.frameNumber || m.Tick < f.oldestResumable || missed > uint64(len(f.ring)) {
-		return r
-	}
-	r.OK = true
-	for _, e := range f.ring[len(f.ring)-int(missed):] {
-		r.Messages = append(r.Messages, e.prepared)
-	}
-	return r
-}
-
 // repair returns one frame that brings a client's chunks up to date, or nil if they are current. chunks holds the
 // sequences that the client has.
 func (f *Feed) repair(chunks []wire.ChunkAt) wire.Prepared {

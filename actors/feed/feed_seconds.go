@@ -51,8 +51,8 @@ func (s *seconds) recordChange(id board.ChunkID, before uint64) {
 
 // recordReappeared notes the chunks of the table that were outside the board under the old settings. Clients have
 // nothing of those chunks, so the change starts at sequence 0.
-func (s *seconds) recordReappeared(table []ChunkVersion, old *board.Settings) {
-	for _, c := range table {
+func (s *seconds) recordReappeared(table Table, old *board.Settings) {
+	for c := range table.All() {
 		if !old.HasChunk(c.Chunk) {
 			s.recordChange(c.Chunk, 0)
 		}

@@ -128,31 +128,31 @@ func TestFeedResumes(t *testing.T) {
 		want int
 	}{{5, 0}, {3, 2}, {0, 5}} {
 		m := f.resume(c.tick)
-		if !m.OK || len(m.Messages) != c.want || m.Tick != 5 {
+		if len(m) != c.want+1 || decode[*wire.Base](t, m[c.want]).Tick != 5 {
 			t.Fatalf("resume from %d = %+v, want %d frames", c.tick, m, c.want)
 		}
-		for i, prepared := range m.Messages {
+		for i, prepared := range m[:c.want] {
 			if frame := decode[*wire.Frame](t, prepared); frame.Tick != c.tick+uint64(i)+1 {
 				t.Errorf("message %d after tick %d has tick %d", i, c.tick, frame.Tick)
 			}
 		}
 	}
-	if f.resume(6).OK {
+	if f.resume(6) != nil {
 		t.Error("resumed from a future tick")
 	}
 	f.nowMs += ringAgeMsMax - 3*TickMs
 	f.tick()
-	if f.resume(1).OK || !f.resume(3).OK {
+	if f.resume(1) != nil || f.resume(3) == nil {
 		t.Error("the ring does not hold exactly the frames of the last ringAgeMsMax")
 	}
 	f.applySettings(nil)
-	if f.resume(5).OK {
+	if f.resume(5) != nil {
 		t.Error("resumed across a change of settings")
 	}
 	f.publish(chunk0, 6, tile(9, 1))
 	f.tick()
-	if m := f.resume(6); !m.OK || len(m.Messages) != 0 {
-		t.Errorf("resume after the change = %+v, want OK and no frames", m)
+	if m := f.resume(6); len(m) != 1 {
+		t.Errorf("resume after the change = %+v, want only a base", m)
 	}
 
 	f = newFeedFixture(t)
@@ -168,8 +168,8 @@ func TestFeedResumes(t *testing.T) {
 		f.tick()
 	}
 	f.send(Tick{})
-	if f.feed.ringBytes > ringBytesMax || len(f.feed.ring) < 1000 {
-		t.Errorf("the ring keeps %d frames of %d bytes", len(f.feed.ring), f.feed.ringBytes)
+	if f.feed.ring.bytes > ringBytesMax || len(f.feed.ring.entries) < 1000 {
+		t.Errorf("the ring keeps %d frames of %d bytes", len(f.feed.ring.entries), f.feed.ring.bytes)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestFeedRestarts(t *testing.T) {
 	if f.feed.FrameNumber() != 42 || len(s) != 1 || s[0].Kind != wire.SectionSet || s[0].Sequence != 1 {
 		t.Fatalf("tick %d, sections %+v; want tick 42 and one image", f.feed.FrameNumber(), s)
 	}
-	if f.resume(41).OK || !f.resume(42).OK {
+	if f.resume(41) != nil || f.resume(42) == nil {
 		t.Error("want a resume only from ticks after the restart")
 	}
 	f.publish(chunk0, 2, tile(6, 1))
@@ -199,7 +199,8 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 	f.tick()
 	whole := f.feed.hashes
 	got := f.applySettings(func(s *board.Settings) { s.Width = 100 })
-	if len(got.Table) != 1 || got.Table[0].Chunk != chunk0 || got.Hashes == whole || got.Tick != 1 {
+	chunks := slices.Collect(got.Table.All())
+	if len(chunks) != 1 || chunks[0].Chunk != chunk0 || got.Hashes == whole || got.Tick != 1 {
 		t.Fatalf("after shrinking: got %+v, want only chunk 0 and new hashes", got)
 	}
 	if c := decode[*wire.SettingsChanged](t, got.Prepared); c.Settings.Width != 100 || c.Tick != 1 {
@@ -216,14 +217,15 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 		t.Fatalf("body %+v, want one chunk and width 100", b)
 	}
 	got = f.applySettings(func(s *board.Settings) { s.Width = 120 })
-	if len(got.Table) != 2 || got.Table[1].Sequence != 2 || got.Table[1].TilesHash != f.feed.chunks[farChunk].tiles.Hash(farChunk) {
+	chunks = slices.Collect(got.Table.All())
+	if len(chunks) != 2 || chunks[1].Sequence != 2 || chunks[1].TilesHash != f.feed.chunks[farChunk].tiles.Hash(farChunk) {
 		t.Fatalf("after growing: got %+v, want the far chunk at sequence 2", got.Table)
 	}
 	if b := body(t, f); len(b.Chunks) != 2 || b.Chunks[1].Sequence != 2 || b.Epoch != 77 || b.Incarnation != 88 {
 		t.Fatalf("body %+v, want both chunks", b)
 	}
 	m := coretest.One[ToSubscriber](t, f.send(GetSequences{Subscriber: 3}))
-	if table := m.Message.(SequencesReply); m.Subscriber != 3 || !slices.Equal(table.Table, got.Table) || table.Hashes != got.Hashes || table.Rules != f.rules {
+	if table := m.Message.(SequencesReply); m.Subscriber != 3 || !slices.Equal(slices.Collect(table.Table.All()), chunks) || table.Hashes != got.Hashes || table.Rules != f.rules {
 		t.Errorf("got %+v, want the table of %+v", table, got)
 	}
 	older := coretest.Rules(nil, nil)
@@ -288,6 +290,35 @@ func TestFeedNotifiesObservers(t *testing.T) {
 	got = coretest.One[TellObservers](t, f.tickEffects())
 	if want := []board.PlacedTile{{At: chunk0.Point(7), Colour: 3}, {At: chunk0.Point(6), Colour: 4}}; !slices.Equal(got.Placed, want) || got.Lost {
 		t.Fatalf("after an image: got %+v, want %+v", got, want)
+	}
+}
+
+// A start brings every tile of the board in images. A list of them would take 40 times the memory of the board.
+func TestFeedListsOnlySoManyTilesOfImages(t *testing.T) {
+	f := newFeedFixture(t)
+	f.applySettings(func(s *board.Settings) { s.Width = board.SideMax })
+	f.feed.Watch()
+	paint := func(chunks int, colour board.Colour) TellObservers {
+		var tiles []wire.Tile
+		for i := range board.ChunkTiles {
+			tiles = append(tiles, tile(i, colour))
+		}
+		for col := range chunks {
+			f.image(board.NewChunkID(col, 0), uint64(colour)*board.ChunkTiles, tiles...)
+		}
+		return coretest.One[TellObservers](t, f.tickEffects())
+	}
+	const fitting = observedTilesMax / board.ChunkTiles
+	if got := paint(200, 1); !got.Lost || len(got.Placed) != 0 || cap(got.Placed) > 2*observedTilesMax {
+		t.Errorf("got Lost %v and %d tiles in room for %d, want only Lost", got.Lost, len(got.Placed), cap(got.Placed))
+	}
+	for id, c := range f.feed.chunks {
+		if c.packed != nil || c.replacement != nil {
+			t.Fatalf("the feed keeps a second copy of chunk %v", id)
+		}
+	}
+	if got := paint(fitting, 2); got.Lost || len(got.Placed) != fitting*board.ChunkTiles {
+		t.Errorf("got Lost %v and %d tiles, want all tiles of %d chunks", got.Lost, len(got.Placed), fitting)
 	}
 }
 

@@ -89,8 +89,10 @@ func (f *feedFixture) repair(chunks ...wire.ChunkAt) []wire.Section {
 	return frame.Sections
 }
 
-func (f *feedFixture) resume(tick uint64) ResumeReply {
-	return coretest.One[ToSubscriber](f.t, f.send(GetResume{Session: 5, Tick: tick})).Message.(ResumeReply)
+// resume returns the messages for a client that has the frames up to a tick; nil if it cannot resume.
+func (f *feedFixture) resume(tick uint64) []wire.Prepared {
+	request := GetResume{Session: 5, From: wire.Resume{Epoch: 77, Incarnation: 88, Tick: tick}}
+	return coretest.One[ToSubscriber](f.t, f.send(request)).Message.(ResumeReply).Messages
 }
 
 // applySettings applies new settings and returns the message to the subscribers.

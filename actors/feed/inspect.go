@@ -3,6 +3,7 @@ package feed
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 )
@@ -19,8 +20,12 @@ func (f *Feed) Check() error {
 				id, c.sequence, c.received, c.hash, c.tiles.Hash(id))
 		}
 	}
-	if _, hashes := f.table(); hashes != f.hashes {
+	table, hashes := f.buildTable()
+	if hashes != f.hashes {
 		return errors.New("the hashes of the chunks do not add up to those of the board")
+	}
+	if !slices.Equal(slices.Collect(table.All()), slices.Collect(f.table.All())) {
+		return errors.New("the table does not match the chunks")
 	}
 	return nil
 }

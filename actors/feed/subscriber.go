@@ -1,7 +1,6 @@
 package feed
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -48,22 +47,21 @@ type Subscriber struct {
 	// The board as of the newest frame.
 	frameNumber      uint64
 	hashes           board.Hashes
-	table            map[board.ChunkID]ChunkVersion // every chunk on the board that has placements
-	hasTable         bool                           // the feed has sent the complete table
-	tableRequestedMs int64                          // when GetSequences was last retried
-	wholeBase        wire.Prepared                  // table as a wire.Base; nil until a session needs it
+	table            Table
+	hasTable         bool          // the feed has sent the complete table
+	tableRequestedMs int64         // when GetSequences was last retried
+	wholeBase        wire.Prepared // table as a wire.Base; nil until a session needs it
 
-	sessions     map[wire.SessionID]*session
-	order        []*session // the same sessions, in the order of writing
-	firstSession int        // the index in order at which eachSession began last
-	unsettled    []*session // the sessions that may need a retry, oldest first; see session.isUnsettled
-	lastRetried  int        // the index in unsettled at which the last tick stopped
-	viewers      int        // how many sessions have subscribed
+	sessions    map[wire.SessionID]*session
+	order       []*session // the same sessions, in the order of writing
+	unsettled   []*session // the sessions that may need a retry, oldest first; see session.isUnsettled
+	lastRetried int        // the index in unsettled at which the last tick stopped
+	viewers     int        // how many sessions have subscribed
 
 	admission admissionQueue
 	repairs   repairQueue
 	backlog   []update               // frames and settings that are not written to all sessions yet
-	joined    map[span]wire.Prepared // caches concatenated frames of the backlog; see join
+	joined    map[span]wire.Prepared // caches concatenated updates of the backlog; see join
 
 	online             int    // people connected to all nodes, for heartbeats
 	heartbeatAtMs      int64  // when the sessions got their last heartbeat
@@ -85,7 +83,6 @@ func NewSubscriber(
 		hello:            hello,
 		rules:            rules,
 		paceAboveViewers: paceAboveViewers,
-		table:            map[board.ChunkID]ChunkVersion{},
 		sessions:         map[wire.SessionID]*session{},
 		joined:           map[span]wire.Prepared{},
 	}
@@ -147,11 +144,11 @@ func (s *Subscriber) sequencesArrived(wallMs int64, m SequencesReply) {
 	}
 	s.writeBacklog(wallMs)
 	s.setTable(m)
-	s.eachSession(func(sess *session) {
+	for _, sess := range s.order {
 		if sess.lagging {
 			s.catchUp(wallMs, sess)
 		}
-	})
+	}
 }
 
 func (s *Subscriber) setTable(m SequencesReply) {
@@ -160,10 +157,7 @@ func (s *Subscriber) setTable(m SequencesReply) {
 	s.rules = m.Rules
 	s.hashes = m.Hashes
 	s.wholeBase = nil
-	s.table = make(map[board.ChunkID]ChunkVersion, len(m.Table))
-	for _, version := range m.Table {
-		s.table[version.Chunk] = version
-	}
+	s.table = m.Table
 }
 
 func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
@@ -198,8 +192,17 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 
 // sendAnswer sends the outcome of a placement to its session. A refusal first goes to the feed, which adds the tile's
 // current colour and sends the message back.
+//
+// So the acceptance of a retry can overtake the refusal of the first copy. It can also do that on the way from two
+// owners of the shard. The late refusal becomes "unknown", because it must not contradict the acceptance (I3).
 func (s *Subscriber) sendAnswer(wallMs int64, sess *session, m Answered) {
 	o := &m.Outcome
+	if !o.TrueColour {
+		m.requestedColour = o.Colour
+	}
+	if o.Verdict == board.VerdictRefused && isOvertaken(o, sess.nextTurn) {
+		*o = user.UnknownInsteadOf(*o, m.requestedColour)
+	}
 	if o.Verdict == board.VerdictRefused && !m.ColourLookedUp && s.rules.Settings().Bounds().Contains(o.At) {
 		s.emit(ToFeed{GetColour{Subscriber: s.index, Answered: m}})
 		return
@@ -209,6 +212,12 @@ func (s *Subscriber) sendAnswer(wallMs int64, sess *session, m Answered) {
 	}
 	s.countIfTooEarly(wallMs, sess, o)
 	s.sendOrQueue(sess, wire.Prepare(&wire.Placed{PlaceOutcome: *o}))
+}
+
+// isOvertaken reports whether the turn of a refusal has been used since the refusal was made. refusal.Turn is the turn
+// that the client asked for. refusal.NextTurn is the turn that the user actor expected, or 0 if it did not know.
+func isOvertaken(refusal *board.PlaceOutcome, nextTurn uint64) bool {
+	return refusal.NextTurn != 0 && refusal.NextTurn < nextTurn && refusal.Turn < nextTurn
 }
 
 // sendStatus sends a user's status to a session. A status also answers the session's registration with its user's
@@ -287,7 +296,10 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 	if sess.state == sessionIdle {
 		s.viewers++
 	}
-	sess.whole, sess.chunks = m.Whole, m.Chunks
+	sess.whole, sess.chunks = m.Whole, nil
+	if !m.Whole {
+		sess.chunks = new(m.Chunks)
+	}
 	// Each subscription gets its own base. Waiting bases have the same limit as other replies.
 	sess.basesUnsent = min(sess.basesUnsent+1, sessionRepliesMax)
 	sess.cancelRepair()
@@ -296,7 +308,7 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 		sess.state = sessionResuming
 		sess.requestedAtMs = wallMs
 		s.markUnsettled(sess)
-		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, Tick: m.Resume.Tick}})
+		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume}})
 		return
 	}
 	s.sendBase(sess)
@@ -307,14 +319,16 @@ func (s *Subscriber) sendBadMessage(sess *session, detail string) {
 	s.sendOrQueue(sess, wire.Prepare(&wire.Notice{Code: board.CodeBadMessage, Detail: detail}))
 }
 
-// mayResume reports whether a subscription to the whole board asks to resume from a frame of this process. Nobody may
-// resume before the table has arrived, because the feed may still use older settings than those in wire.Hello.
+// mayResume reports whether a subscription to the whole board asks to resume from a time, or from a frame of this
+// process. Nobody may resume before the table has arrived, because the feed may still use older settings than those in
+// wire.Hello.
 func (s *Subscriber) mayResume(m *wire.Subscribe) bool {
 	r := m.Resume
-	if !s.hasTable || !m.Whole || r == nil {
+	if !s.hasTable || !m.Whole || r == nil || r.Epoch != s.hello.Epoch {
 		return false
 	}
-	return r.Epoch == s.hello.Epoch && r.Incarnation == s.hello.Incarnation && r.Tick <= s.frameNumber
+	_, fromTime := r.MissedMs()
+	return fromTime || r.Incarnation == s.hello.Incarnation && r.Tick <= s.frameNumber
 }
 
 // sendBase starts a session at the newest frame, and sends a base for each unanswered subscription. If the table is
@@ -343,7 +357,7 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 	if sess == nil || sess.state != sessionResuming {
 		return
 	}
-	if !m.OK {
+	if m.Messages == nil {
 		s.sendBase(sess)
 		return
 	}
@@ -355,11 +369,7 @@ func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
 			return
 		}
 	}
-	// A base without chunks tells the client that it has resumed.
-	sent := s.write(sess, wire.Prepare(&wire.Base{Tick: m.Tick, Resumed: true}))
-	if sent {
-		sess.basesUnsent--
-	}
+	sess.basesUnsent-- // the messages included a base
 	if sess.basesUnsent > 0 {
 		s.sendBase(sess)
 	}
@@ -370,12 +380,12 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 	if r.Cols*r.Rows == 0 { // a page only checks that the node answers; an overloaded node gets many such probes
 		return h
 	}
-	for id, version := range s.table {
+	for version := range s.table.All() {
+		id := version.Chunk
 		if containsChunk(r, id) && len(h.Chunks) < wire.HashesChunksMax {
 			h.Chunks = append(h.Chunks, wire.ChunkHash{Chunk: id, Sequence: version.Sequence, Tiles: version.TilesHash})
 		}
 	}
-	slices.SortFunc(h.Chunks, func(p, q wire.ChunkHash) int { return cmp.Compare(p.Chunk, q.Chunk) })
 	return h
 }
 
@@ -384,32 +394,15 @@ func (s *Subscriber) framePublished(wallMs int64, m FramePublished) {
 	s.frameNumber = m.Tick
 	s.hashes = m.Hashes
 	s.wholeBase = nil
-	for _, version := range m.Versions {
-		s.table[version.Chunk] = version
-	}
+	s.table = m.Table
 	s.addToBacklog(wallMs, update{frame: m})
-}
-
-// eachSession visits all sessions. Each call begins at a different session, so that no session is always served last.
-func (s *Subscriber) eachSession(visit func(*session)) {
-	n := len(s.order)
-	if n == 0 {
-		return
-	}
-	const callsPerLap = 7         // the start moves through all sessions in about this many calls
-	if s.admission.everyMs == 0 { // on a saturated node, a new order would make some sessions wait seconds longer
-		s.firstSession = (s.firstSession + n/callsPerLap + 1) % n
-	}
-	for i := range n {
-		visit(s.order[(s.firstSession+i)%n])
-	}
 }
 
 // settingsPublished adopts new settings and their table of chunks, and queues the settings for the sessions.
 func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
 	var added []ChunkVersion
-	for _, version := range m.Table {
-		if _, ok := s.table[version.Chunk]; !ok {
+	for version := range m.Table.All() {
+		if s.table.at(version.Chunk).Sequence == 0 {
 			added = append(added, version)
 		}
 	}

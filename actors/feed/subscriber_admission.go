@@ -1,8 +1,8 @@
 package feed
 
-// When a node dies, its viewers reconnect to the other nodes. Most of their cost comes after the base: they download
-// the board, or ask for repairs. So a saturated node answers first subscriptions one after another. The waiting
-// sessions get heartbeats, and can place tiles.
+// When a node dies, its viewers reconnect to the other nodes. Longer rounds usually make room for them. A node whose
+// rounds can hardly grow any more is saturated, and answers first subscriptions one after another. The waiting sessions
+// get heartbeats, and can place tiles. They request no repairs yet, so they cost little.
 //
 // Refusing their connections would cost more, because each refused client comes back again and again.
 

@@ -2,7 +2,7 @@ package feed
 
 // The backlog holds the frames and settings that a subscriber has not written to all sessions yet. A subscriber with
 // few viewers writes its backlog at once. In a crowd, the subscriber waits for a write permit (see Fanout), and then
-// gives each session all its frames in one write.
+// gives each session all its updates in one write.
 //
 // Repairs, heartbeats and replies refer to the newest frame. So a session must get the backlog before any such message.
 
@@ -21,7 +21,7 @@ type update struct {
 	added    []ChunkVersion     // chunks that the settings add to the board
 }
 
-// span describes one write: the frames backlog[from:to], which may be none, and optionally a heartbeat after them.
+// span describes one write: the updates backlog[from:to], which may be none, and optionally a heartbeat after them.
 type span struct {
 	from, to  int
 	heartbeat bool
@@ -59,10 +59,10 @@ func (s *Subscriber) writeToAll(wallMs int64, heartbeat bool) {
 	if heartbeat {
 		s.heartbeatAtMs = wallMs
 	}
-	s.eachSession(func(sess *session) {
+	for _, sess := range s.order {
 		s.writeBacklogTo(wallMs, sess, heartbeat)
 		sess.backlogPosition = 0 // the backlog is emptied below
-	})
+	}
 	s.backlog = nil
 	clear(s.joined)
 }
@@ -88,19 +88,18 @@ func (s *Subscriber) writeBacklogTo(wallMs int64, sess *session, heartbeat bool)
 		}
 	}
 	mustCatchUp := sess.lagging && sess.backlogPosition < len(s.backlog)
-	// Each pass writes the frames up to the next change of settings, and then those settings.
+	// Each pass is one write. There is a second pass only if the board has grown.
 	for {
 		from := sess.backlogPosition
-		to := s.endOfFrames(from)
-		atEnd := to == len(s.backlog)
+		to, grown := s.endOfWrite(from)
+		atEnd := grown == nil
 		sess.backlogPosition = to
-		s.writeFrames(wallMs, sess, span{from: from, to: to, heartbeat: heartbeat && atEnd})
+		s.writeUpdates(wallMs, sess, span{from: from, to: to, heartbeat: heartbeat && atEnd})
 		if atEnd {
 			break
 		}
-		s.writeSettings(sess, &s.backlog[to])
-		sess.backlogPosition++
-		if len(sess.missed) > 0 { // for example, the chunks that the settings have added
+		s.markAddedChunksMissed(sess, grown)
+		if len(sess.missed) > 0 {
 			mustCatchUp = true
 		}
 	}
@@ -109,67 +108,78 @@ func (s *Subscriber) writeBacklogTo(wallMs int64, sess *session, heartbeat bool)
 	}
 }
 
-// endOfFrames returns the index of the backlog's first change of settings at or after from, or the backlog's length.
-func (s *Subscriber) endOfFrames(from int) int {
-	end := from
-	for end < len(s.backlog) && s.backlog[end].settings == nil {
-		end++
+// endOfWrite returns where a write that begins at backlog[from] ends. That is the backlog's end, unless settings add
+// chunks to the board: later frames must then wait for the repair of those chunks. grown is that update, or nil.
+func (s *Subscriber) endOfWrite(from int) (to int, grown *update) {
+	for i := from; i < len(s.backlog); i++ {
+		if len(s.backlog[i].added) > 0 {
+			return i + 1, &s.backlog[i]
+		}
 	}
-	return end
+	return len(s.backlog), nil
 }
 
-// writeFrames sends frames in one write. If the socket is full, it notes which chunks the session misses.
-func (s *Subscriber) writeFrames(wallMs int64, sess *session, frames span) {
-	if sess.waitingSubscribe != nil && frames.heartbeat {
-		s.writeUnlessLagging(sess, s.heartbeat(wallMs, sess)) // so that the client keeps waiting
-	}
-	if sess.state != sessionLive || frames.isEmpty() {
+// writeUpdates sends updates in one write. If the socket is full, it notes what the session misses.
+func (s *Subscriber) writeUpdates(wallMs int64, sess *session, updates span) {
+	if updates.isEmpty() {
 		return
 	}
 	if !sess.lagging {
-		prepared := s.join(wallMs, sess, frames)
+		prepared := s.join(wallMs, sess, updates)
 		if prepared == nil {
-			return // none of the session's chunks has changed
+			return // none of the updates concerns the session
 		}
 		sent := s.write(sess, prepared)
 		if sent {
 			return
 		}
 	}
-	for _, u := range s.backlog[frames.from:frames.to] {
-		sess.markFrameMissed(u.frame.Versions)
+	for _, u := range s.backlog[updates.from:updates.to] {
+		if u.settings != nil {
+			sess.settingsUnsent = true
+		} else if sess.state == sessionLive {
+			sess.markFrameMissed(u.frame.Versions)
+		}
 	}
 }
 
-// join returns the bytes of one write: the session's part of each frame, and any heartbeat. The result is cached for
-// sessions that follow the whole board, because they all get the same bytes.
-func (s *Subscriber) join(wallMs int64, sess *session, frames span) wire.Prepared {
-	if prepared, ok := s.joined[frames]; ok && sess.whole {
+// join returns the bytes of one write: the session's part of each update, and any heartbeat. The result is cached for
+// viewers of the whole board, because they all get the same bytes.
+func (s *Subscriber) join(wallMs int64, sess *session, updates span) wire.Prepared {
+	shared := sess.whole && sess.state == sessionLive
+	if prepared, ok := s.joined[updates]; ok && shared {
 		return prepared
 	}
-	if frames.to == frames.from+1 && !frames.heartbeat { // a single frame needs no copy
-		return sess.partOf(s.backlog[frames.from].frame)
+	if updates.to == updates.from+1 && !updates.heartbeat { // a single update needs no copy
+		return s.backlog[updates.from].partFor(sess)
 	}
 	var prepared wire.Prepared
-	for _, u := range s.backlog[frames.from:frames.to] {
-		prepared = append(prepared, sess.partOf(u.frame)...)
+	for i := updates.from; i < updates.to; i++ {
+		prepared = append(prepared, s.backlog[i].partFor(sess)...)
 	}
-	if frames.heartbeat {
+	waitsForAdmission := sess.waitingSubscribe != nil // without heartbeats, its client would reconnect
+	if updates.heartbeat && (sess.state == sessionLive || waitsForAdmission) {
 		prepared = append(prepared, s.heartbeat(wallMs, sess)...)
 	}
-	if sess.whole {
-		s.joined[frames] = prepared
+	if shared {
+		s.joined[updates] = prepared
 	}
 	return prepared
 }
 
-// writeSettings sends new settings. If the board grew, it marks the added chunks as missed, so that the next repair
-// contains them.
-func (s *Subscriber) writeSettings(sess *session, u *update) {
-	sent := s.writeUnlessLagging(sess, u.settings.Prepared)
-	if !sent {
-		sess.settingsUnsent = true
+// partFor returns what a session gets of an update, or nil. Every session gets settings, but only viewers get frames.
+func (u *update) partFor(sess *session) wire.Prepared {
+	switch {
+	case u.settings != nil:
+		return u.settings.Prepared
+	case sess.state == sessionLive:
+		return sess.partOf(u.frame)
 	}
+	return nil
+}
+
+// markAddedChunksMissed makes the session's next repair contain the chunks that new settings have added.
+func (s *Subscriber) markAddedChunksMissed(sess *session, u *update) {
 	// If the board has become too large to follow whole, the client must subscribe again, and then gets a new base.
 	boardIsTooLarge := !u.settings.Rules.Settings().Whole()
 	mustResubscribe := sess.whole && boardIsTooLarge

@@ -115,3 +115,19 @@ func TestOnlyViewersMakeACrowd(t *testing.T) {
 	f.frame(chunk0, 1, tile(1, 1))
 	onlyMessage[*wire.Frame](t, c.take(t))
 }
+
+// A write costs the same at any size, so three writes for new settings would triple the length of a round.
+func TestCrowdGetsFramesAndSettingsInOneWrite(t *testing.T) {
+	f := newCrowdFixture(t)
+	viewer, idle := f.openViewer(1), f.open(2, "")
+	idle.sent = nil
+	f.frame(chunk0, 1, tile(1, 1))
+	f.change(func(s *board.Settings) { s.Announcement = "Last call" })
+	f.frame(chunk0, 2, tile(2, 1))
+	f.toSubscriber(WritePermitGranted{})
+	writes, got := len(viewer.sent), viewer.take(t)
+	if writes != 1 || len(got) != 3 || got[1].(*wire.SettingsChanged).Tick != 1 {
+		t.Errorf("%d writes with %+v, want one with a frame, the settings and a frame", writes, got)
+	}
+	onlyMessage[*wire.SettingsChanged](t, idle.take(t))
+}

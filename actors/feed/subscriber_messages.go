@@ -36,6 +36,7 @@ type FramePublished struct {
 	Whole    wire.Prepared  // for sessions of the whole board
 	Sections []wire.Section // for sessions that follow a part of the board
 	Versions []ChunkVersion // the chunks of the frame, ascending
+	Table    Table          // all chunks after the frame
 	Hashes   board.Hashes   // the hashes of the whole board after the frame
 }
 
@@ -52,7 +53,7 @@ type SettingsPublished struct {
 	Tick     uint64
 	Rules    *partition.Rules
 	Prepared wire.Prepared
-	Table    []ChunkVersion // every chunk on the new board that has placements
+	Table    Table // of the new board
 	Hashes   board.Hashes
 }
 
@@ -60,7 +61,7 @@ type SettingsPublished struct {
 type SequencesReply struct {
 	Tick   uint64
 	Rules  *partition.Rules
-	Table  []ChunkVersion
+	Table  Table
 	Hashes board.Hashes
 }
 
@@ -75,9 +76,7 @@ type RepairReply struct {
 // ResumeReply answers GetResume. From: the feed.
 type ResumeReply struct {
 	Session  wire.SessionID
-	OK       bool // false if the client cannot resume, and needs a base
-	Tick     uint64
-	Messages []wire.Prepared // the missed frames, up to frame number Tick
+	Messages []wire.Prepared // the missed frames and a base; nil if the client cannot resume
 }
 
 // Answered contains the answer to a placement. From: a user actor.
@@ -85,6 +84,8 @@ type Answered struct {
 	Session        wire.SessionID
 	Outcome        board.PlaceOutcome
 	ColourLookedUp bool // the feed was asked for the current colour of a refused tile, so do not ask again
+
+	requestedColour board.Colour // kept here, because the feed replaces Outcome.Colour
 }
 
 // StatusChanged contains the user's turn and cooldown. From: a user actor.
@@ -104,7 +105,7 @@ type WritePermitGranted struct{}
 // SubscriberTick reports that time has passed. From: the node's timer.
 type SubscriberTick struct {
 	Online           int   // people on all nodes
-	SubscribeEveryMs int64 // the time between two first subscriptions that the subscriber answers; 0 for no limit
+	SubscribeEveryMs int64 // see Fanout.SubscribeEveryMs
 }
 
 func (SessionOpened) subscriberMessage()      {}

@@ -1,8 +1,8 @@
 package feed
 
-// Every client that reconnects asks for repairs, and asks again if the answer is slow. In a crowd, these requests could
-// keep the feed from making frames, so that more clients fall behind. So a subscriber with a crowd passes on a few
-// requests at a time. A session's waiting requests merge, and a repeated request adds no work.
+// Clients ask for repairs, and ask again if the answer is slow. Many such requests could keep the feed from making
+// frames, so that more clients fall behind. So a subscriber passes on a few requests at a time. A session's waiting
+// requests merge, and a repeated request adds no work.
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// runningRepairsMax is how many clients' repairs a subscriber with a crowd awaits at once. Further requests wait.
+// runningRepairsMax is how many clients' repairs a subscriber awaits at once. Further requests wait.
 // On full processors, the feed answers slowly, so a lower limit would make the clients time out.
 const runningRepairsMax = 8
 
@@ -49,7 +49,7 @@ func (s *Subscriber) requestQueuedRepairs(wallMs int64) {
 		if partition.Elapsed(wallMs, q.sentMs, s.repairTimeoutMs()) {
 			q.running = 0 // the answers are lost
 		}
-		if s.crowded() && q.running >= runningRepairsMax {
+		if q.running >= runningRepairsMax {
 			return
 		}
 		sess := q.sessions[0]

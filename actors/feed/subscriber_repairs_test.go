@@ -8,8 +8,12 @@ import (
 )
 
 // Clients repeat their requests while the feed is slow. If each reached the feed, it would never catch up.
-func TestRepairsOfACrowdWaitAndMerge(t *testing.T) {
-	f := newCrowdFixture(t)
+func TestRepairsWaitAndMerge(t *testing.T) {
+	t.Run("in a crowd", func(t *testing.T) { checkRepairQueue(t, newCrowdFixture(t)) })
+	t.Run("of few viewers", func(t *testing.T) { checkRepairQueue(t, newSubscriberFixture(t)) })
+}
+
+func checkRepairQueue(t *testing.T, f *subscriberFixture) {
 	for id := range wire.SessionID(3) {
 		f.openViewer(id)
 	}

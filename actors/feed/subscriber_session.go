@@ -17,25 +17,25 @@ type session struct {
 	id              wire.SessionID
 	conn            wire.Conn
 	user            board.UserID
-	nextTurn        uint64         // the number of the user's next placement, from the answers so far
-	orderIndex      int            // index in Subscriber.order
-	chunks          wire.ChunkRect // the subscribed chunks, unless whole is set
+	nextTurn        uint64          // the number of the user's next placement, from the answers so far
+	orderIndex      int             // index in Subscriber.order
+	chunks          *wire.ChunkRect // the subscribed chunks; nil if whole is set, or the session is idle
 	state           sessionState
 	shard           uint8                    // of the user
 	whole           bool                     // the session subscribes to the whole board
 	lagging         bool                     // the session cannot take the next frame; see catchUp
 	inUnsettled     bool                     // the session is in Subscriber.unsettled
 	settingsUnsent  bool                     // the settings changed while the session lagged
+	hasWaited       bool                     // the session has been in the admissionQueue
+	basesUnsent     int8                     // how many wire.Subscribe messages still need a wire.Base
 	missed          map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
 	wantedRepairs   []wire.ChunkAt           // the client's requests in the repairQueue, sorted by chunk
 	repairID        uint64                   // identifies the unanswered GetRepair; 0 if there is none
 	requestedAtMs   int64                    // when the last GetRepair or GetResume was sent
-	basesUnsent     int                      // how many wire.Subscribe messages still need a wire.Base
 	replies         []wire.Prepared          // replies that wait for the socket, oldest first
 	backlogPosition int                      // index of the session's next update in Subscriber.backlog
 
 	waitingSubscribe *wire.Subscribe // the first subscription while it is in the admissionQueue, or nil
-	hasWaited        bool            // the session has been in the admissionQueue
 	registration     registration
 	newcomer         *newcomer // nil unless the newcomers' wait may affect the session's user
 }
@@ -50,7 +50,15 @@ const (
 
 // follows reports whether the session's subscription includes a chunk.
 func (sess *session) follows(c board.ChunkID) bool {
-	return sess.whole || containsChunk(sess.chunks, c)
+	return sess.whole || containsChunk(sess.area(), c)
+}
+
+// area returns the subscribed chunks. It is empty if the session is idle, or follows the whole board.
+func (sess *session) area() wire.ChunkRect {
+	if sess.chunks == nil {
+		return wire.ChunkRect{}
+	}
+	return *sess.chunks
 }
 
 func containsChunk(r wire.ChunkRect, c board.ChunkID) bool {
@@ -97,14 +105,7 @@ func (s *Subscriber) prepareBase(sess *session) wire.Prepared {
 	if sess.whole && s.wholeBase != nil {
 		return s.wholeBase
 	}
-	b := wire.Base{Tick: s.frameNumber}
-	for id, version := range s.table {
-		if sess.follows(id) {
-			b.Chunks = append(b.Chunks, wire.ChunkAt{Chunk: id, Sequence: version.Sequence})
-		}
-	}
-	slices.SortFunc(b.Chunks, func(p, q wire.ChunkAt) int { return cmp.Compare(p.Chunk, q.Chunk) })
-	prepared := wire.Prepare(&b)
+	prepared := s.table.base(s.frameNumber, sess.follows)
 	if sess.whole {
 		s.wholeBase = prepared
 	}

@@ -80,9 +80,10 @@ func TestSubscriberResumes(t *testing.T) {
 		t.Fatalf("got %+v, want frames 3 and 4 and a resumed base", got)
 	}
 	for name, m := range map[string]*wire.Subscribe{
-		"another incarnation": {Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 89, Tick: 2}},
-		"another epoch":       {Whole: true, Resume: &wire.Resume{Epoch: 78, Incarnation: 88, Tick: 2}},
-		"a future tick":       resume(9),
+		"another incarnation":     {Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 89, Tick: 2}},
+		"another epoch":           {Whole: true, Resume: &wire.Resume{Epoch: 78, Incarnation: 88, Tick: 2}},
+		"a time in another epoch": {Whole: true, Resume: wire.ResumeAfter(78, 0)},
+		"a future tick":           resume(9),
 	} {
 		f.toSubscriber(FromClient{Session: 1, Message: m})
 		if b := onlyMessage[*wire.Base](t, c.take(t)); b.Resumed {
@@ -248,7 +249,7 @@ func TestSubscriberSettings(t *testing.T) {
 		t.Fatalf("got %+v, want width 50 at tick 2", m)
 	}
 	slow.take(t)
-	if len(f.sub.table) != 1 {
+	if len(slices.Collect(f.sub.table.All())) != 1 {
 		t.Fatalf("table %+v, want one chunk", f.sub.table)
 	}
 	slow.stalled = true

@@ -100,7 +100,7 @@ func (s *Subscriber) retry(wallMs int64, sess *session) {
 func (s *Subscriber) heartbeat(wallMs int64, sess *session) wire.Prepared {
 	hashes := s.hashes
 	if !sess.whole {
-		hashes = s.hashesOf(sess.chunks)
+		hashes = s.hashesOf(sess.area())
 	}
 	return wire.Prepare(&wire.Heartbeat{
 		Tick: s.frameNumber, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: hashes,
@@ -110,7 +110,7 @@ func (s *Subscriber) heartbeat(wallMs int64, sess *session) wire.Prepared {
 func (s *Subscriber) hashesOf(r wire.ChunkRect) (h board.Hashes) {
 	for row := r.Row; row < r.Row+r.Rows; row++ {
 		for col := r.Col; col < r.Col+r.Cols; col++ {
-			version := s.table[board.NewChunkID(col, row)] // a chunk without placements adds nothing
+			version := s.table.at(board.NewChunkID(col, row)) // a chunk without placements adds nothing
 			h.Tiles ^= version.TilesHash
 			h.Sequences ^= board.SequenceHash(version.Chunk, version.Sequence)
 		}

@@ -115,7 +115,7 @@ func (b *Block) reset() {
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until
 // the next call.
 func (b *Block) Receive(wallMs int64, message Message) []Effect {
-	b.out = b.out[:0]
+	b.dropEffects()
 	switch m := message.(type) {
 	case ApplyPlacements:
 		b.applyPlacements(wallMs, m)
@@ -158,7 +158,7 @@ func (b *Block) Receive(wallMs int64, message Message) []Effect {
 
 // Tick starts the snapshots, head checks and loads that are due.
 func (b *Block) Tick(wallMs int64) []Effect {
-	b.out = b.out[:0]
+	b.dropEffects()
 	if b.changedAtMs != 0 && partition.Elapsed(wallMs, b.changedAtMs, snapshotAfterMs) {
 		b.startSnapshot()
 	}
@@ -195,6 +195,13 @@ func (b *Block) Winner() string { return b.conflict.Winner }
 func (b *Block) Dropped() int { return b.dropped }
 
 func (b *Block) emit(e Effect) { b.out = append(b.out, e) }
+
+// dropEffects forgets the effects of the previous call. It zeroes them, or an idle block would keep its last images or
+// snapshot in memory.
+func (b *Block) dropEffects() {
+	clear(b.out)
+	b.out = b.out[:0]
+}
 
 // advance takes the next possible step: it loads the block, or asks for a store slot.
 func (b *Block) advance(wallMs int64) {

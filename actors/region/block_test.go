@@ -304,3 +304,15 @@ func TestBlockLoads(t *testing.T) {
 		}
 	})
 }
+
+// Most blocks of a large board are idle after their load. Their images would be one more copy of the board.
+func TestIdleBlockKeepsNoEffects(t *testing.T) {
+	f := newBlockFixture(t)
+	f.send(GetImages{})
+	effects := f.block.Tick(f.nowMs)
+	for _, effect := range effects[len(effects):cap(effects)] {
+		if effect != nil {
+			t.Errorf("the block keeps a %T", effect)
+		}
+	}
+}

@@ -85,7 +85,7 @@ func (b *Block) lostConflict(wallMs int64, head store.Head) {
 // ViewChanged handles a membership change: a node has joined or left this node's view of the cluster. The block stops
 // yielding, and loads if necessary. It also schedules a head check, because a node that left may have committed.
 func (b *Block) ViewChanged(wallMs int64) []Effect {
-	b.out = b.out[:0]
+	b.dropEffects()
 	b.conflict.StopYielding()
 	b.headCheck.Restart(wallMs, partition.HeadCheckMs)
 	b.advance(wallMs)

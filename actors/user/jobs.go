@@ -15,7 +15,7 @@ import (
 // A job is an operator's change of many tiles. The ops shard runs one job at a time, the oldest first.
 //
 //   - A clear blanks a rectangle. A clear may also end an event, which is one round of painting.
-//   - A stamp paints a stored picture.
+//   - A stamp paints a stored picture. Its part outside the open area waits (jobs_surprise.go).
 //   - A rollback reverts the placements of a period. An undo is a rollback that reverts another job.
 //
 // A job walks the chunks of its rectangle (jobs_walk.go). For each chunk it gets a plan, which lists the tiles to
@@ -103,6 +103,7 @@ type job struct {
 	undoesNumber uint64                 // the number of the job that this job undoes, or 0
 	isDirty      bool                   // the job's row has to be written
 	reply        func(board.Job, error) // answers StartJob; nil once the job is durable
+	opened       []board.Rect           // see store.JobRow.Opened
 
 	queueCursor     cursor // the next tile to queue
 	sealedCursor    cursor // the tile after the last sealed placement; the job's row stores this cursor
@@ -128,7 +129,9 @@ func (j *job) forPlan() store.Job { return j.row().Selection() }
 
 // row returns what the store keeps of the job.
 func (j *job) row() *store.JobRow {
-	return &store.JobRow{Job: j.withCounts(), Cursor: j.sealedCursor, Number: j.number, UndoesNumber: j.undoesNumber}
+	return &store.JobRow{
+		Job: j.withCounts(), Cursor: j.sealedCursor, Number: j.number, UndoesNumber: j.undoesNumber, Opened: j.opened,
+	}
 }
 
 func (j *job) encode() []byte {
@@ -145,6 +148,7 @@ func (j *job) withCounts() board.Job {
 	counted := j.Job
 	counted.Charged = j.made - j.queued
 	counted.Placed = counted.Charged - j.sealedOrPending
+	counted.Waits = j.waitsWithin(j.Rect)
 	return counted
 }
 
@@ -171,7 +175,7 @@ func (l *jobList) load(rows []store.Row) error {
 			continue
 		}
 		l.all = append(l.all, &job{
-			Job: stored.Job, number: stored.Number, undoesNumber: stored.UndoesNumber,
+			Job: stored.Job, number: stored.Number, undoesNumber: stored.UndoesNumber, opened: stored.Opened,
 			queueCursor: stored.Cursor, sealedCursor: stored.Cursor, made: stored.Charged,
 		})
 	}
@@ -255,6 +259,7 @@ func (l *jobList) start(s *Shard, m StartJob) {
 			return
 		}
 		j.ID = fmt.Sprintf("%016x", j.number)
+		j.limitToOpenArea(s.rules.Settings().Shown())
 		l.add(j)
 	}
 }

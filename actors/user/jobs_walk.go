@@ -1,6 +1,7 @@
 package user
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
@@ -85,13 +86,20 @@ func (j *job) startPlanWait(wallMs, timeoutMs int64) {
 
 // advance queues placements of the oldest unfinished job, until the shard's limits are reached.
 func (l *jobList) advance(s *Shard, wallMs int64) {
-	for _, j := range l.all {
-		if !j.Done {
-			j.walk(s, wallMs)
-			return
-		}
+	var next *job
+	if i := slices.IndexFunc(l.all, func(j *job) bool { return !j.Done }); i >= 0 {
+		next = l.all[i]
+	}
+	if next == nil || !next.hasBegun() {
+		next = cmp.Or(l.resumeSurprise(s.rules, wallMs), next)
+	}
+	if next != nil {
+		next.walk(s, wallMs)
 	}
 }
+
+// hasBegun reports whether the job's current walk is under way.
+func (j *job) hasBegun() bool { return j.queueCursor != cursor{} || j.hasPlan || j.awaitsPlan() }
 
 // walk queues the job's placements until the job needs a plan, or the shard has no room. After the last chunk, walk
 // marks the job as done once all its placements are on the board.
@@ -130,11 +138,20 @@ func (j *job) requestPlan(s *Shard, wallMs int64, chunk board.ChunkID) {
 		// It is too early to ask again.
 	case j.kind() != board.KindClear:
 		j.startPlanWait(wallMs, planTimeoutMs)
-		s.emit(NeedPlan{Jobs: s.jobs.forPlan, Number: j.number, Chunk: chunk, Following: j.following()})
+		s.emit(NeedPlan{Jobs: s.jobs.knownTo(j), Number: j.number, Chunk: chunk, Following: j.following()})
 	default:
 		j.startPlanWait(wallMs, chunkRetryMs)
 		s.emit(NeedChunk{Chunk: chunk})
 	}
+}
+
+// knownTo returns the jobs of which a job's plan takes account. A stamp's first walk ignores later jobs, because they
+// run afterwards. So it has written all its tiles if somebody undoes such a job.
+func (l *jobList) knownTo(j *job) []store.Job {
+	if j.Stamp != "" && len(j.opened) <= 1 {
+		return l.forPlan[:slices.Index(l.all, j)+1]
+	}
+	return l.forPlan
 }
 
 // following returns up to planFollowingMax chunks that follow the current chunk in the walk.
@@ -156,7 +173,7 @@ func (j *job) enqueueTiles(s *Shard, chunk board.ChunkID) (queuedAll bool) {
 	from, _ := slices.BinarySearchFunc(j.plan, j.queueCursor.Tile, compareTile)
 	for _, planned := range j.plan[from:] {
 		at := chunk.Point(int(planned.Tile))
-		if !j.Rect.Contains(at) {
+		if !j.mayWrite(at) {
 			continue
 		}
 		if !s.hasRoom(at.Block()) {

@@ -160,7 +160,7 @@ type NeedChunk struct{ Chunk board.ChunkID }
 // NeedPlan asks which tiles a rollback or a stamp has to write in Chunk. If Chunk needs no change, the answer skips
 // ahead to the first chunk in Following that does. Answer: ChunkPlanned.
 type NeedPlan struct {
-	Jobs      []store.Job // all jobs of the board
+	Jobs      []store.Job // the jobs of the board; see jobList.knownTo
 	Number    uint64      // identifies the job among Jobs
 	Chunk     board.ChunkID
 	Following []board.ChunkID // the job's next chunks, in order

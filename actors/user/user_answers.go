@@ -98,3 +98,12 @@ func (u *User) sendStatusToAll(wallMs int64, rules *partition.Rules) {
 		u.emit(TellStatus{To: s, Status: status})
 	}
 }
+
+// UnknownInsteadOf returns the outcome "unknown" for a refused placement, which makes the client retry soon.
+// colour is the requested colour.
+func UnknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.PlaceOutcome {
+	return board.PlaceOutcome{
+		Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour,
+		WaitMs: min(refusal.WaitMs, BusyRetryMs),
+	}
+}

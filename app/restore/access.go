@@ -61,6 +61,7 @@ func (r *Report) setAccessOfBackup(ctx context.Context, unpacked store.Store) {
 }
 
 // keepAccess gives the target a new room code if strangers could otherwise see a board that used to need a code.
+// That concerns the mode accounts, because a private board in the mode open always asks for a code.
 // It also updates Report.Access. It runs after the settings and the people have been kept.
 func (k *keeper) keepAccess(ctx context.Context) error {
 	target, err := readAccessSwitches(ctx, k.target)

@@ -49,7 +49,7 @@ func TestAnUnrelatedPrivateServerLetsNoStrangerIn(t *testing.T) {
 	}{
 		"a guest list":         {nil, []edit{private, list}, false, board.AudienceInvitedAndNamed},
 		"a room code":          {nil, []edit{private}, true, board.AudienceRoomCode},
-		"a public server":      {[]edit{private}, []edit{list}, false, board.AudienceAnybody},
+		"a public server":      {[]edit{private}, []edit{list}, false, board.AudienceRoomCode},
 		"a wider sign-in mode": {[]edit{private, signIn("invite")}, []edit{signIn("accounts")}, false, board.AudienceInvited},
 	} {
 		server := boardWith(t, c.server...)
@@ -68,16 +68,17 @@ func TestAnUnrelatedPrivateServerLetsNoStrangerIn(t *testing.T) {
 
 // Guests would be locked out by a new room code that the board does not need.
 func TestARestoreMakesOnlyARoomCodeThatIsNeeded(t *testing.T) {
-	private := turnOn[Private]
+	private, accounts := turnOn[Private], signIn("accounts")
 	for name, c := range map[string]struct {
 		target           []edit
 		backupNeededCode bool
 		want             bool
 	}{
-		"the code was turned off": {[]edit{private}, true, true},
-		"the backup had no code":  {[]edit{private}, false, false},
-		"a plan has published it": {nil, true, false},
-		"a list replaces it":      {[]edit{private, turnOn[InvitesOnly]}, true, false},
+		"the code was turned off": {[]edit{accounts, private}, true, true},
+		"the backup had no code":  {[]edit{accounts, private}, false, false},
+		"a plan has published it": {[]edit{accounts}, true, false},
+		"the board locks itself":  {[]edit{private}, true, false},
+		"a list replaces it":      {[]edit{accounts, private, turnOn[InvitesOnly]}, true, false},
 	} {
 		target := boardWith(t, c.target...)
 		for _, wantNew := range []bool{c.want, false} { // a repeated run finds the code

@@ -60,8 +60,8 @@ var protectingSettings = []setting{
 	{
 		protection: Private, fields: []string{"private"}, exception: stayPrivate,
 		isOn:      func(s *board.Settings) bool { return s.Private },
-		sameValue: func(a, b *board.Settings) bool { return a.Private == b.Private },
-		copyValue: func(to, from *board.Settings) { to.Private = from.Private },
+		sameValue: func(a, b *board.Settings) bool { return a.Private == b.Private && a.PrivateByHost == b.PrivateByHost },
+		copyValue: copyPrivacy,
 	},
 	{
 		protection: SignInMode, fields: []string{"sign_in"}, exception: keepSignInRestricted,
@@ -121,6 +121,12 @@ func plainSetting(p Protection, name string) setting {
 	}
 }
 
+// copyPrivacy never lets a host publish the tiles of a backup that an operator had made private.
+func copyPrivacy(to, from *board.Settings) {
+	to.PrivateByHost = from.PrivateByHost && !to.PrivateByOperator()
+	to.Private = from.Private
+}
+
 func restrictsSignIn(s *board.Settings) bool { return s.SignIn != "" && s.SignIn != "open" }
 
 // Two fields store a board's three states. Frozen stops placing, and Paused says that the stop is temporary.
@@ -145,7 +151,7 @@ func stayPrivate(c *choice) {
 	backupPlanPublishes := c.onlyStepsDiffer && !afterPlansUpTo(&c.before, c.nowMs).Private
 	wouldBecomePublic := !c.chosen.Private && c.before.Private
 	if wouldBecomePublic && !backupPlanPublishes {
-		c.chosen.Private = true
+		copyPrivacy(&c.chosen, &c.before)
 		c.note = "The board is private, as in the backup. " +
 			"To make it public again, run: placed ctl settings set --private=false"
 	}

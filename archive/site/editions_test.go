@@ -1,8 +1,10 @@
 package site
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/artwork"
 	"github.com/placed-board/placed/store"
@@ -124,6 +127,57 @@ func TestTheAtlasIsBuiltAtTheLastClosing(t *testing.T) {
 		p.setClosed(false)
 		if p.hasPage() {
 			t.Error("the atlas is not withdrawn")
+		}
+	})
+}
+
+// When this fails, visitors wait minutes for an atlas that has not changed, or get one with a removed drawing.
+func TestOnlyAChangeCausesAnotherReplay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := startParty(t)
+		jobs := historytest.NewEvent(t, p.cfg.Store)
+		jobs.Writer = p.writer
+		all := board.Rect{Width: 10, Height: 10}
+		run := func(j store.Job) func() {
+			return func() {
+				jobs.NowMs = time.Now().UnixMilli()
+				jobs.Run(j)
+			}
+		}
+		rollBack := func(user board.UserID) func() {
+			return run(store.Job{Rect: all, SinceMs: 1, Users: []board.UserID{user}})
+		}
+		p.paint(board.KindUser)
+		var picture []byte
+		for _, step := range []struct {
+			name   string
+			do     func()
+			replay bool
+		}{
+			{"the closing", func() { p.setClosed(true) }, true},
+			{"a rollback of nothing", rollBack("bob"), false},
+			{"a later closing", func() { p.setClosed(false); p.setClosed(true) }, true},
+			{"the next event", run(store.Job{Rect: all, Clears: true, EndsEvent: 1}), false},
+			{"another rollback of nothing", rollBack("cy"), false},
+			{"a rollback of the painter", rollBack("ann"), true},
+		} {
+			replays := p.groups.begun.Load()
+			step.do()
+			time.Sleep(2 * history.RuleMaxAge)
+			page, err := p.OpenEvent(t.Context(), 1, false)
+			if err != nil {
+				t.Fatalf("%s: %v", step.name, err)
+			}
+			page.Close()
+			earlier := picture
+			err = readFile(page.Name(), "board.png", func(file io.Reader) (err error) {
+				picture, err = io.ReadAll(file)
+				return err
+			})
+			replayed := p.groups.begun.Load() > replays
+			if err != nil || replayed != step.replay || !replayed && !bytes.Equal(picture, earlier) {
+				t.Errorf("%s: replayed is %v, want %v; or the copy differs (%v)", step.name, replayed, step.replay, err)
+			}
 		}
 	})
 }

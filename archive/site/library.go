@@ -21,7 +21,7 @@ import (
 )
 
 // pageFormat is part of each file's name. Raise it when the page or its film changes, so that nodes build them again.
-const pageFormat = 7
+const pageFormat = 8
 
 // Config is what a Library needs.
 type Config struct {

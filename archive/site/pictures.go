@@ -41,6 +41,7 @@ type manifest struct {
 	HasLogo, HasFilm bool
 	FramesMs         []int64 // the times of frame-0.png, frame-1.png and so on, and then of board.png
 	Works            []work
+	Basis            *basis // nil if it is not known, so the pictures cannot be used again
 }
 
 const manifestName = "manifest.json"
@@ -80,7 +81,7 @@ func (f *folder) addJSON(name string, value any) {
 	f.add(name, func(w io.Writer) error { return json.NewEncoder(w).Encode(value) })
 }
 
-// writePictures replays an edition, and writes its pictures and its manifest.
+// writePictures writes the pictures and the manifest of an edition.
 // If nobody has painted in the current event, it writes only an empty manifest.
 func (l *Library) writePictures(ctx context.Context, out *folder, e edition) error {
 	if err := l.cfg.Memory.Await(ctx); err != nil {
@@ -121,17 +122,45 @@ func (l *Library) writeEvent(ctx context.Context, out *folder, event record) err
 	if err != nil {
 		return err
 	}
+	logo, err := store.ReadBlob(ctx, l.cfg.Store, closing.settings.LogoID)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	basis, err := readBasis(ctx, l.cfg.Store, event, closing, logo)
+	if err != nil {
+		return err
+	}
+	m, err := l.copyPictures(ctx, out, event, basis)
+	if err == nil && m == nil {
+		m, err = l.drawPictures(ctx, out, event, closing, logo)
+	}
+	if err != nil {
+		return err
+	}
+	confirmed, err := basis.Bookmark.SameRules(ctx, l.cfg.Store, event.EndMs)
+	m.Basis = nil
+	if confirmed {
+		m.Basis = basis
+	}
+	out.addJSON(manifestName, m)
+	return err
+}
+
+// drawPictures replays an event and writes its pictures. It returns their manifest without writing it.
+func (l *Library) drawPictures(
+	ctx context.Context, out *folder, event record, closing closing, logo []byte,
+) (*manifest, error) {
 	palette := closing.settings.Palette
 	picture := history.NewPicture(closing.settings.Shown())
 	finder, err := newWorkFinder(ctx, l.cfg.Groups, closing.stoppedMs, picture, palette)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	framesMs, counts, err := l.writeFrames(ctx, out, event, finder)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	m := manifest{
+	m := &manifest{
 		Totals: counts.totals(event), Corner: board.Point{X: event.X, Y: event.Y}, ClosedMs: closing.closedMs,
 		FramesMs: framesMs, Works: finder.works(),
 	}
@@ -142,10 +171,6 @@ func (l *Library) writeEvent(ctx context.Context, out *folder, event record) err
 	out.addPNG("board.png", archive.Enlarge(last, picturePixels/side))
 	out.addPNG("preview.png", archive.Enlarge(small, previewPixels/side))
 
-	logo, err := store.ReadBlob(ctx, l.cfg.Store, closing.settings.LogoID)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return err
-	}
 	logo, m.HasLogo = bytes.CutPrefix(logo, board.AttachmentLogo.Header())
 	if m.HasLogo {
 		out.addBytes("logo.png", logo)
@@ -161,8 +186,7 @@ func (l *Library) writeEvent(ctx context.Context, out *folder, event record) err
 			return film.WriteGIF(w, film.PastDots(ctx, l.cfg.Past), palette, archive.ShortFilmDelay)
 		})
 	}
-	out.addJSON(manifestName, m)
-	return nil
+	return m, nil
 }
 
 // writeFrames replays an event into the finder's picture, and writes all frames but the last.

@@ -1,9 +1,6 @@
 package baseline
 
 import (
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"testing"
 	"time"
@@ -69,20 +66,12 @@ func TestBestStep(t *testing.T) {
 	}
 }
 
-// With a measured time of one nanosecond, each loop meets what a long stall causes: the time is over
+// With a measured time of one nanosecond, the loop meets what a long stall causes: the time is over
 // before the first request.
 func TestNoRunIsEmpty(t *testing.T) {
 	config := EchoConfig{Sessions: 3, PlaceBytes: PlaceBytes, AnswerBytes: AnswerBytes, Duration: 1}
 	echo, err := Echo(t.Context(), config, helperEcho)
 	if err != nil || echo.Latency.Count != 3 {
 		t.Errorf("got %d round trips and error %v, want one for each of 3 sessions", echo.Latency.Count, err)
-	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "body") }))
-	defer server.Close()
-	for _, every := range []time.Duration{0, time.Second} {
-		config := HTTPConfig{Address: server.Listener.Addr().String(), Path: "/", Status: http.StatusOK, Connections: 1, Duration: 1, Every: every}
-		if got, err := HTTPLoop(t.Context(), config); err != nil || got.Latency.Count != 1 || got.BodyBytes != 4 {
-			t.Errorf("a request every %v: got %+v and error %v, want one request", every, got, err)
-		}
 	}
 }

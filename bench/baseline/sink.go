@@ -55,6 +55,7 @@ type SinkStats struct {
 	ClosedFor measure.Counts `json:"closedFor,omitempty"` // Closed, by the reason
 	Failures  measure.Counts `json:"failures,omitempty"`  // failed attempts to join, by the reason
 	Repaired  int            `json:"repaired,omitempty"`  // chunks that returning pages have received
+	Repeated  int            `json:"repeated,omitempty"`  // frames that they had missed, and have received
 }
 
 func (s *SinkStats) add(other SinkStats) {
@@ -66,6 +67,7 @@ func (s *SinkStats) add(other SinkStats) {
 	s.ClosedFor = s.ClosedFor.Plus(other.ClosedFor)
 	s.Failures = s.Failures.Plus(other.Failures)
 	s.Repaired += other.Repaired
+	s.Repeated += other.Repeated
 	s.Error = cmp.Or(s.Error, other.Error)
 }
 

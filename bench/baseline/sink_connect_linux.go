@@ -23,8 +23,8 @@ const (
 // reconnect opens a socket again as the page does: after a random wait whose limit doubles with each failure. It picks an address at random,
 // like a load balancer that has not noticed the dead node.
 func (s *sink) reconnect(number int) {
-	for limit := time.Second; ; limit = min(2*limit, sinkBackoffMax) {
-		time.Sleep(rand.N(max(limit, s.config.Backoff)))
+	for limit := s.config.Backoff; ; limit = min(2*limit, sinkBackoffMax) {
+		time.Sleep(rand.N(limit))
 		for _, i := range rand.Perm(len(s.config.Addresses)) {
 			err := s.connect(number, s.config.Addresses[i])
 			if err == nil {

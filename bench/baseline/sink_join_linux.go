@@ -22,6 +22,9 @@ const (
 	pageRetryMin      = 500 * time.Millisecond // after a Notice
 )
 
+// helloType is the first byte of a Hello (docs/protocol.md, section 5).
+const helloType = 0x80
+
 // closeError is the close code of a websocket; 0 for none.
 type closeError int
 
@@ -40,9 +43,12 @@ type joining struct {
 	silenceMax time.Duration
 	subscribe  []byte // the framed message
 	hasBase    bool
+	tick       uint64       // of the newest base or frame
+	helloTick  uint64       // the page is not up to date before this tick
 	behind     []staleChunk // sorted by ID, as in Base
 	sendAt     time.Time    // when the next request is due; zero for never
-	repaired   int
+	repaired   int          // chunks
+	repeated   int          // frames from before Hello
 }
 
 // staleChunk is a chunk that needs a repair.
@@ -51,7 +57,8 @@ type staleChunk struct {
 	requestedMs int64 // Unix time of the last request; 0 for none
 }
 
-// join connects a page, subscribes, and repairs the chunks that are behind. The sink's loop does the rest.
+// join connects a page, and subscribes. It waits for the frames that the page has missed, and repairs the chunks that
+// are still behind. The sink's loop does the rest.
 func (s *sink) join(p *page) error {
 	s.yieldToLoop()
 	conn, err := s.dialer().Dial("tcp4", p.address)
@@ -64,7 +71,7 @@ func (s *sink) join(p *page) error {
 		return err
 	}
 	var hello []byte
-	for hello == nil {
+	for len(hello) == 0 || hello[0] != helloType { // a page ignores what comes before Hello
 		if hello, err = j.read(); err != nil {
 			return err
 		}
@@ -73,15 +80,30 @@ func (s *sink) join(p *page) error {
 	if j.silenceMax, err = s.silenceMax(hello); err != nil {
 		return err
 	}
+	epoch, tick := helloPosition(hello)
+	j.helloTick = tick
+	if !p.heldAt.IsZero() {
+		resume := wire.ResumeAfter(epoch, uint64(time.Since(p.heldAt).Milliseconds()))
+		j.subscribe = ClientFrame(wire.AppendClient(nil, &wire.Subscribe{Whole: true, Resume: resume}))
+	}
 	if err := j.catchUp(s.yieldToLoop); err != nil {
 		return err
 	}
 	s.mu.Lock()
 	s.pages.repaired += j.repaired
-	p.held = s.pages.shown
+	s.pages.repeated += j.repeated
+	p.held, p.heldAt = s.pages.shown, time.Now()
 	s.mu.Unlock()
 	rest, _ := j.reader.Peek(j.reader.Buffered())
 	return s.adopt(conn, &socket{number: p.number, page: p}, rest)
+}
+
+// helloPosition returns the epoch and the tick of a Hello. wire.DecodeServer would also decode the settings, which
+// takes longer than all else that a page does here.
+func helloPosition(hello []byte) (epoch, tick uint64) {
+	const epochAt, tickAt = 2, 18 // docs/protocol.md, section 5
+	tick, _ = binary.Uvarint(hello[tickAt:])
+	return binary.LittleEndian.Uint64(hello[epochAt:]), tick
 }
 
 // silenceMax returns how long a page waits for a message. It decodes only the sink's first Hello, to save time.
@@ -102,7 +124,7 @@ func (s *sink) silenceMax(message []byte) (time.Duration, error) {
 // catchUp subscribes and repairs. It calls yield before each step.
 func (j *joining) catchUp(yield func()) error {
 	j.sendAt = time.Now()
-	for !j.hasBase || len(j.behind) > 0 {
+	for !j.hasBase || j.tick < j.helloTick || len(j.behind) > 0 {
 		yield()
 		due := j.awaitRequestTime()
 		if err := j.conn.SetDeadline(j.heard.Add(j.silenceMax)); err != nil {
@@ -164,11 +186,11 @@ func (j *joining) receive() error {
 	}
 	decoded, err := wire.DecodeServer(message)
 	if base, ok := decoded.(*wire.Base); ok {
-		j.hasBase, j.sendAt = true, time.Now()
-		j.behind = make([]staleChunk, 0, len(base.Chunks))
+		j.hasBase, j.tick = true, base.Tick
 		for _, at := range base.Chunks {
 			if held := j.held[at.Chunk]; at.Sequence > held {
 				j.behind = append(j.behind, staleChunk{ChunkAt: wire.ChunkAt{Chunk: at.Chunk, Sequence: held}})
+				j.sendAt = time.Now()
 			}
 		}
 	}
@@ -181,15 +203,26 @@ func (j *joining) receive() error {
 	return err
 }
 
+// errStopDecoding makes wire.DecodeFrame return after the frame's header.
+var errStopDecoding = errors.New("stop decoding")
+
 func (j *joining) receiveFrame(message []byte) error {
+	tick, repair, err := wire.DecodeFrame(message, func(*wire.Section) error { return errStopDecoding })
+	if err != nil && !errors.Is(err, errStopDecoding) {
+		return err
+	}
+	j.tick = tick
+	if !repair {
+		if tick <= j.helloTick {
+			j.repeated++
+		}
+		return nil
+	}
 	chunks := make([]board.ChunkID, 0, wire.RepairChunksMax)
-	_, repair, err := wire.DecodeFrame(message, func(section *wire.Section) error {
+	_, _, err = wire.DecodeFrame(message, func(section *wire.Section) error {
 		chunks = append(chunks, section.Chunk)
 		return nil
 	})
-	if !repair {
-		return err
-	}
 	before := len(j.behind)
 	j.behind = slices.DeleteFunc(j.behind, func(stale staleChunk) bool {
 		_, arrived := slices.BinarySearch(chunks, stale.Chunk)

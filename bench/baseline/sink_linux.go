@@ -165,6 +165,7 @@ func (s *sink) writeStats(out io.Writer) error {
 	return json.NewEncoder(out).Encode(SinkStats{
 		Connected: len(s.sockets), Closed: s.closed, Bytes: s.bytes, Deliveries: s.deliveries,
 		ClosedAt: s.pages.closedAt, ClosedFor: s.pages.closedFor, Failures: s.pages.failures, Repaired: s.pages.repaired,
+		Repeated: s.pages.repeated,
 	})
 }
 
@@ -207,7 +208,8 @@ func (s *sink) received(socket *socket, p []byte) {
 	if delivered {
 		s.deliveries++
 		if socket.page != nil {
-			socket.page.heard, socket.page.held = time.Now(), s.pages.shown
+			now := time.Now()
+			socket.page.heard, socket.page.heldAt, socket.page.held = now, now, s.pages.shown
 		}
 	}
 	if closed {

@@ -28,7 +28,7 @@ type pages struct {
 	shown                         map[board.ChunkID]uint64 // replaced, but never changed
 	silenceMax                    time.Duration            // 0 before the first Hello
 	closedAt, closedFor, failures measure.Counts
-	repaired                      int
+	repaired, repeated            int
 }
 
 func newPages() pages {
@@ -42,7 +42,8 @@ type page struct {
 	attempts int                      // since the last healthy connection
 	greeted  time.Time                // when Hello arrived on this connection; zero before that
 	heard    time.Time                // when the last message arrived; a script cannot see pings
-	held     map[board.ChunkID]uint64 // pages.shown at that time
+	held     map[board.ChunkID]uint64 // pages.shown when the page was last up to date
+	heldAt   time.Time                // when that was; zero for never
 }
 
 // openPages spreads the pages evenly over the nodes, and over the time in which a whole crowd would return.
@@ -100,20 +101,20 @@ func (s *sink) rejoinLater(p *page, code closeError) {
 	time.AfterFunc(rand.N(p.nextBackoff(s.config.Backoff, code)), func() { s.rejoin(p) })
 }
 
-// nextBackoff counts an attempt, and returns the longest wait before it. crowd is the shortest such limit.
+// nextBackoff counts an attempt, and returns the longest wait before it. crowd is the longest first wait.
 func (p *page) nextBackoff(crowd time.Duration, code closeError) time.Duration {
 	if !p.greeted.IsZero() && time.Since(p.greeted) >= pageHealthyAfter {
 		p.attempts = 0
 	}
 	p.greeted = time.Time{}
-	limit := time.Second << p.attempts
+	limit := crowd << p.attempts
 	if limit < sinkBackoffMax {
 		p.attempts++
 	}
 	if code == wire.CloseTryLater || code == wire.CloseFlood {
 		return sinkBackoffMax
 	}
-	return min(max(limit, crowd), sinkBackoffMax)
+	return min(limit, sinkBackoffMax)
 }
 
 // rejoin makes one attempt at another node. Like a load balancer, it skips nodes that refuse the connection.

@@ -66,11 +66,9 @@ type Storm struct {
 	Refused *measure.Timeline
 	players []*player
 
-	start  time.Time     // set by Run before anything is sent
-	until  atomic.Int64  // closed loop: when users stop placing, in nanoseconds since the start
-	early  chan struct{} // closed by EndEarly
-	once   sync.Once
-	ending atomic.Bool // set when Run is done: nothing is sent again, and a closed loop ends
+	start  time.Time    // set by Run before anything is sent
+	until  atomic.Int64 // closed loop: when users stop placing, in nanoseconds since the start
+	ending atomic.Bool  // set when Run is done: nothing is sent again, and a closed loop ends
 
 	counts   counters
 	busy     measure.Recorder // see Result.Busy
@@ -97,7 +95,7 @@ func New(config Config) *Storm {
 		config.Wait = measure.TimerWait
 	}
 	book := &ledger.Ledger{Cooldown: config.Cooldown, SavedTurns: config.SavedTurns}
-	s := &Storm{config: config, Ledger: book, Latencies: measure.NewLatencies(config.Plan), early: make(chan struct{})}
+	s := &Storm{config: config, Ledger: book, Latencies: measure.NewLatencies(config.Plan)}
 	s.players = make([]*player, config.Plan.Users)
 	for i := range s.players {
 		account := s.Ledger.Account(board.UserID(strconv.Itoa(i)))
@@ -147,14 +145,6 @@ func (s *Storm) Start() time.Time { return s.start }
 
 // Accepted is how many placements were accepted so far.
 func (s *Storm) Accepted() int64 { return s.accepted.Load() }
-
-// EndEarly ends a closed loop now. Run still waits for pending answers.
-func (s *Storm) EndEarly() {
-	s.once.Do(func() {
-		s.until.Store(0)
-		close(s.early)
-	})
-}
 
 // Unanswered is how many users still wait for a final answer.
 func (s *Storm) Unanswered() int {
@@ -228,8 +218,6 @@ func (s *Storm) runClosed(ctx context.Context) error {
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-		return nil
-	case <-s.early:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

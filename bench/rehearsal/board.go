@@ -12,6 +12,7 @@ import (
 
 	"github.com/placed-board/placed/bench/internal/fill"
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/store"
@@ -171,7 +172,7 @@ func (r *run) countRankings(ctx context.Context) error {
 func pollUntil(ctx context.Context, limit time.Duration, done func() bool) error {
 	deadline := time.Now().Add(limit)
 	for !done() && time.Now().Before(deadline) {
-		if err := sleep(ctx, awaitPollEvery); err != nil {
+		if err := load.Sleep(ctx, awaitPollEvery); err != nil {
 			return err
 		}
 	}

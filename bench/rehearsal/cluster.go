@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -66,7 +67,7 @@ func (r *run) warmUpCassandra(ctx context.Context) error {
 			request := r.request(r.count(r.Rate) + r.count(r.Newcomers) + n)
 			request.Nonce = warmUpNonce
 			if _, err := r.players.placer(player, r.players.token(player)).place(ctx, request); err != nil {
-				if err := sleep(ctx, retryAfter); err != nil {
+				if err := load.Sleep(ctx, retryAfter); err != nil {
 					return fmt.Errorf("warm Cassandra up: %w", err)
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -78,7 +79,7 @@ func (r *run) watchHealth(ctx context.Context) error {
 			logged = logged.Add(logEvery)
 			r.Logf("after %v, placed uses %d MiB", passed.Round(time.Second), resident>>20)
 		}
-		if err := sleep(ctx, sampleEvery); err != nil {
+		if err := load.Sleep(ctx, sampleEvery); err != nil {
 			return err
 		}
 	}

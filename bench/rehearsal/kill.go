@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -103,7 +104,7 @@ func (r *run) repeatAfterKill(ctx context.Context, send func() error) error {
 		return err
 	}
 	for r.wasDownSince(time.Now()) {
-		if err := sleep(ctx, awaitPollEvery); err != nil {
+		if err := load.Sleep(ctx, awaitPollEvery); err != nil {
 			return err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/bench/internal/fill"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/tests3"
@@ -182,7 +183,7 @@ func (b *backedUp) awaitStatus(ctx context.Context, isGood func(*board.BackupSta
 		if err != nil || status.Backup != nil && isGood(status.Backup) {
 			return err
 		}
-		if err := sleep(ctx, retryAfter); err != nil {
+		if err := load.Sleep(ctx, retryAfter); err != nil {
 			return fmt.Errorf("wait for the first copy: %w; the status is %+v", err, status.Backup)
 		}
 	}
@@ -198,7 +199,7 @@ func (b *backedUp) lose(ctx context.Context) error {
 	playing, stopPlaying := context.WithCancel(ctx)
 	killer.Go(func() error {
 		defer stopPlaying()
-		err := sleep(playing, connectAhead+lostAgeMax+rand.N(backupEvery))
+		err := load.Sleep(playing, connectAhead+lostAgeMax+rand.N(backupEvery))
 		killedAt = time.Now()
 		return errors.Join(err, b.node.Kill())
 	})

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/board"
 )
 
@@ -48,7 +49,7 @@ func (b *backedUp) loseBans(ctx context.Context) error {
 	})
 	others.Go(func() error {
 		defer stopPlaying()
-		err := sleep(playing, connectAhead+banning)
+		err := load.Sleep(playing, connectAhead+banning)
 		killedAt = time.Now()
 		return errors.Join(err, b.node.Kill())
 	})
@@ -82,7 +83,7 @@ func (b *backedUp) awaitOwnCopy(ctx context.Context) error {
 
 // keepBanning bans one new name after another, until ctx ends. It returns the acknowledged bans, oldest first.
 func (b *backedUp) keepBanning(ctx context.Context) (bans []sentBan) {
-	for sleep(ctx, banPause) == nil {
+	for load.Sleep(ctx, banPause) == nil {
 		ban, err := b.ban(ctx)
 		if err == nil {
 			bans = append(bans, ban)

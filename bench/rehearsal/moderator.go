@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/placed-board/placed/bench/internal/fill"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -105,7 +106,7 @@ func (r *run) await(ctx context.Context, after string, since time.Time, rankings
 				return nil
 			}
 			for !ready(limited) && limited.Err() == nil {
-				_ = sleep(limited, awaitPollEvery)
+				_ = load.Sleep(limited, awaitPollEvery)
 			}
 			r.mu.Lock()
 			defer r.mu.Unlock()

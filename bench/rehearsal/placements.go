@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/fill"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -118,7 +119,7 @@ func (r *run) place(ctx context.Context, p placer, n int, due time.Time) {
 			r.record(busyRequest, sent, time.Now(), nil)
 		}
 		givesUp := refused && (!outcome.Code.Transient() || busy > busyRetriesMax || outcome.WaitMs > retryWaitMsMax)
-		if result.sequence > 0 || givesUp || sleep(ctx, retryAfter) != nil {
+		if result.sequence > 0 || givesUp || load.Sleep(ctx, retryAfter) != nil {
 			break
 		}
 	}
@@ -154,7 +155,7 @@ func (r *run) welcomeNewcomers(ctx context.Context) error {
 			if err == nil {
 				break
 			}
-			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.RetryAfterMs > retryWaitMsMax || sleep(ctx, retryAfter) != nil {
+			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.RetryAfterMs > retryWaitMsMax || load.Sleep(ctx, retryAfter) != nil {
 				r.placements[n].waited = time.Since(due)
 				return
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/google/pprof/profile"
 
 	"github.com/placed-board/placed/bench/internal/target"
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/client"
 )
@@ -126,7 +127,7 @@ func (r *run) profileNode(ctx context.Context, node *target.Node) error {
 		if err == nil {
 			err = r.addProfile(next)
 		}
-		if err != nil && sleep(ctx, awaitPollEvery) != nil {
+		if err != nil && load.Sleep(ctx, awaitPollEvery) != nil {
 			return ctx.Err()
 		}
 	}

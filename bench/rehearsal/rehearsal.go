@@ -263,7 +263,3 @@ func (r *run) atRate(ctx context.Context, rate float64, ahead time.Duration, do 
 	}
 	return nil
 }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	return measure.TimerWait(ctx, time.Now().Add(d))
-}

@@ -24,7 +24,7 @@ var leftOut = map[string][]string{
 	},
 	"few players ever use them": {
 		"POST /api/logout", "POST /api/v1/link/replace", "POST /api/v1/me/erase", "POST /api/v1/qr",
-		"POST /api/v1/groups/{group}/reports", "GET /api/v1/manifest.webmanifest",
+		"POST /api/v1/groups/{group}/reports", "GET /api/v1/manifest.webmanifest", "POST /api/v1/projector",
 	},
 	"bench watchers measures the pages that poll": {
 		"GET /api/v1/live/*", "POST /api/v1/watchers", "GET /api/v1/chunks/*",

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 )
 
@@ -61,7 +62,7 @@ func (r *run) awaitStop(ctx context.Context, server string, stop int) error {
 	for {
 		visitor := sliderVisitors + stop // each stop has its own, so that no visitor's rate limit applies
 		err := r.fetchPast(ctx, server, visitor, r.stopMs(stop))
-		if err == nil || sleep(ctx, awaitPollEvery) != nil {
+		if err == nil || load.Sleep(ctx, awaitPollEvery) != nil {
 			return err
 		}
 	}
@@ -74,7 +75,7 @@ func (r *run) visitHistory(ctx context.Context) error {
 	for visitor := range sliderVisitors {
 		visitors.Go(func() {
 			pause := min(sliderPause, r.Duration/2)
-			for sleep(ctx, rand.N(2*pause)) == nil && time.Since(r.start) < r.Duration {
+			for load.Sleep(ctx, rand.N(2*pause)) == nil && time.Since(r.start) < r.Duration {
 				atMs := r.stopMs(rand.N(sliderStops))
 				_ = r.timed(pastRequest, func() error { return r.fetchPast(ctx, r.players.url, visitor, atMs) })
 			}

@@ -155,10 +155,6 @@ func (b *accessBoard) checkAllChanges(otherStore []string) {
 	if got := b.checkSentence("after a restore"); got != want || !strings.Contains(message, want) {
 		b.t.Errorf("the desk says %q, and the restore has said %q; want %q", got, message, want)
 	}
-	seenByUnlisted := b.private && strings.Contains(want, "earlier visitors")
-	if strings.Contains(message, "are in no list") != seenByUnlisted {
-		b.t.Errorf("the desk says %q, and the restore has said %q", want, message)
-	}
 
 	wantContains(b.t, b.restore(archive, filepath.Join(b.t.TempDir(), "data"), otherStore...), original)
 	wantOriginal("after a move")
@@ -183,8 +179,11 @@ func (b *accessBoard) deskSentence() string {
 	if access.Private {
 		key = "desk.access.private"
 	}
-	if access.Players == board.AudienceAnybody {
+	switch {
+	case access.Players == board.AudienceAnybody:
 		key += "Anybody"
+	case access.Players == board.AudienceRoomCode && access.Private:
+		key += "ByCode"
 	}
 	return strings.Replace(b.texts[key], "{players}", b.texts["desk.audience."+string(access.Players)], 1)
 }
@@ -199,10 +198,7 @@ func (b *accessBoard) checkSentence(when string) string {
 	sentence := b.deskSentence()
 	wantContains(b.t, b.mustCtl("status").stdout, sentence)
 	says := func(words string) bool { return strings.Contains(sentence, words) }
-	anybody := says("Anybody can sign in") || says("Everybody can see the board and paint")
-	if warns := strings.Contains(fmt.Sprint(status.Warnings), "anybody can sign in"); warns != says("Anybody") {
-		b.t.Errorf("%s, the desk says %q, and the warnings are %q", when, sentence, status.Warnings)
-	}
+	anybody := says("Everybody can see the board and paint")
 	var room client.Room
 	b.ctlJSON(&room, "room", "show")
 	withCode := b.signIn("/api/v1/anonymous", "", http.Header{"Placed-Room": {room.Code}})

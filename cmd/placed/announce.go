@@ -72,11 +72,11 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 	}
 	if access := server.Auth().Identifier.Access(); access.Private {
 		fmt.Fprintf(s.Out, "  private    %v\n", access)
+		if access.NeedsRoomCode() {
+			fmt.Fprintln(s.Out, "             The desk shows the room code, and so does: placed ctl room show")
+		}
 	}
 	c.announceSignIn(s, server, n.PageURL())
-	if warning := server.PrivacyWarning(); warning != "" {
-		fmt.Fprintf(s.Err, "WARNING: %s.\n", warning)
-	}
 	// With a public URL, others reach even a loopback address, through a proxy.
 	if loopback && c.Domain == "" && c.PublicURL == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/placed-board/placed/board"
 )
@@ -36,6 +37,29 @@ func TestDeskFilmLeavesOutTrolls(t *testing.T) {
 	n.awaitRow(9, 9)
 	if !shows(9) {
 		t.Error("the film lacks the tiles that the undo brought back")
+	}
+}
+
+// A host who downloads a picture of the past must not get a removed drawing, unless she asks for it.
+func TestDeskPictureOfThePastLeavesOutTrolls(t *testing.T) {
+	n := startDeskNodes(t, 1)[0]
+	hal := n.staff("Hal", board.RoleHost)
+	n.player("ann").paint(0, 0, 5)
+	n.player("troll").paint(1, 0, 9)
+	raidMs := time.Now().UnixMilli() + 1
+	awaitClock(t, raidMs)
+	hal.desk("POST", "/rollback", rollBackTroll).want(202)
+	n.awaitRow(5, 0)
+	for query, want := range map[string][]uint8{
+		"format=png":          {5},
+		"format=png&public=0": {5, 9},
+		"format=csv":          {5, 9},
+		"format=csv&public=1": {5},
+	} {
+		file := hal.desk("GET", fmt.Sprintf("/export?to=%d&%s", raidMs, query), "").want(200).body
+		if got := coloursIn(t, file); !slices.Equal(got, want) {
+			t.Errorf("%s has the colours %v, want %v", query, got, want)
+		}
 	}
 }
 

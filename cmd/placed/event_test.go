@@ -54,7 +54,7 @@ func TestEventKeepsItsName(t *testing.T) {
 		}
 		get("/api/v1/attachments/rules/"+set.RulesID, "Café <i>\n\nNo bots")
 		get("/api/v1/attachments/links/"+set.LinksID, `[{"label":"Chat","url":"https://example.org/?a=b"}]`)
-		wantContains(t, get("/api/v1/attachments/logo/"+set.LogoID, "PNG").header.Get("Cache-Control"), "immutable")
+		wantContains(t, get("/api/v1/attachments/logo/"+set.LogoID, "PNG").header.Get("Cache-Control"), "s-maxage=60, immutable")
 		icon := "api/v1/attachments/icon/" + set.LogoID
 		get("/"+icon, "PNG")
 		get("/?at=1,2", "<title>"+escaped+"</title>", `content="(1, 2) on `+escaped, `rel="icon" href="`+icon+`">`, `"api/v1/manifest.webmanifest"`)

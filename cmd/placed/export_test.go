@@ -201,6 +201,8 @@ func TestExportRefuses(t *testing.T) {
 		"--from 1491000000 --to 1491000000":     {2, "the end is before the start"},
 		"--at 1491000000 --to 1491000009":       {2, "--at cannot be combined"},
 		"--rect 1,2,3":                          {2, "1,2,3"},
+		"--scale 2":                             {2, "only pictures and films"},
+		"--scale=-1 -o a.png":                   {2, "1 or more"},
 		"--frames 1":                            {2, "--frames"},
 		"--pseudonym-key-file " + short:         {2, "shorter than 16"},
 		"--names --pseudonym-key-file " + short: {2, "not both"},
@@ -286,6 +288,45 @@ func TestFilmEndsWithTheLastPlacement(t *testing.T) {
 		if readText(t, frames[len(frames)-1]) != readText(t, filepath.Join(out, "end.png")) {
 			t.Errorf("%v %v: the last frame differs from the board at the end", c.span, c.film)
 		}
+	}
+}
+
+// A small artwork can be posted only if it is enlarged, with sharp tiles.
+func TestExportEnlarges(t *testing.T) {
+	dir, out := filepath.Join(t.TempDir(), "data"), t.TempDir()
+	t.Setenv("PLACED_DATA_DIR", dir)
+	t.Setenv("PATH", "") // only videos need ffmpeg
+	mustRun(t, "import", "--quiet", writeHistory(t, "1490979533000,ann,1,0,5"))
+	check := func(source ...string) {
+		export := slices.Concat([]string{"export", "--frames", "2"}, source)
+		for _, format := range []string{"png", "gif", "frames"} {
+			path := filepath.Join(out, format)
+			flags := []string{"--rect", "0,0,2,1", "--scale", "2", "--format", format, "-o", path}
+			mustRun(t, slices.Concat(export, flags)...)
+			if format == "frames" {
+				path = filepath.Join(path, "frame-000002.png")
+			}
+			img, _, err := image.Decode(strings.NewReader(readText(t, path)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, want := img.(*image.Paletted).Pix, []uint8{0, 0, 5, 5, 0, 0, 5, 5}; !slices.Equal(got, want) {
+				t.Errorf("%v, %s: pixels %v, want %v", source, format, got, want)
+			}
+		}
+		strip := slices.Concat(export, []string{"--rect", "0,0,512,1", "--format", "gif", "--scale"})
+		mustRun(t, slices.Concat(strip, []string{"8"})...)
+		wantExit(t, runPlaced(t.Context(), slices.Concat(strip, []string{"9"})...), 2, "at most 4096 pixels")
+	}
+	check()
+	check("--admin", serve(t).admin)
+}
+
+func TestVideoWithoutFFmpeg(t *testing.T) {
+	t.Setenv("PATH", "")
+	for _, name := range []string{"a.mp4", "a.WEBM"} {
+		r := runPlaced(t.Context(), "export", "-o", filepath.Join(t.TempDir(), name))
+		wantExit(t, r, 1, "needs the program ffmpeg", "Install it")
 	}
 }
 

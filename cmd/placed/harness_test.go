@@ -90,7 +90,12 @@ func startPlaced(t *testing.T, args ...string) *testNode {
 		args = append(args, "--data-dir", s.dir)
 	}
 	go func() { s.code <- run(ctx, args, &s.stdout, &s.stderr) }()
-	t.Cleanup(func() { s.stop() })
+	t.Cleanup(func() {
+		code := s.stop()
+		if t.Failed() {
+			t.Logf("placed at %s has ended with code %d. Its log:\n%s", s.admin, code, s.stderr.String())
+		}
+	})
 	eventually(t, "placed to be ready", func() bool {
 		select {
 		case code := <-s.code:

@@ -86,7 +86,8 @@ func (p *party) run(ctx context.Context, s *terminal.Streams) error {
 			return err
 		}
 		time.Sleep(partyRetryEvery) // the other process may be starting or stopping
-		if p.welcome(waiting, s, "The party is already running in another window. You can close this one.") == nil {
+		const headline = "The party is already running in another window. Close this one when your page has opened."
+		if p.welcome(waiting, s, headline) == nil {
 			return nil
 		}
 	}
@@ -111,14 +112,17 @@ func (p *party) serve(ctx context.Context, s *terminal.Streams) error {
 		return err
 	}
 	flags.isParty = true
+	running, stopWelcome := context.WithCancel(ctx)
 	welcome := sync.OnceFunc(func() { // the node listens again after a reset
-		err := p.welcome(ctx, s, "The party is running. Closing this window stops it, and the next start continues it.")
-		if err != nil && ctx.Err() == nil {
+		const headline = "The party is running. Closing this window stops it, and the next start continues it."
+		err := p.welcome(running, s, headline)
+		if err != nil && running.Err() == nil {
 			fmt.Fprintf(s.Err, "WARNING: cannot find the host's link: %s\n", terminal.ErrorText(err))
 		}
 	})
 	var welcoming sync.WaitGroup
 	defer welcoming.Wait()
+	defer stopWelcome() // a node that has failed must not wait for the browser
 	err = flags.runNode(ctx, flags.logger(s), func(n *node.Node) {
 		flags.announceSignIn(quiet, n.Server(), n.PageURL()) // writes hostLinkFile
 		welcoming.Go(welcome)

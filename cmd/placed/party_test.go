@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/internal/testkit/testrequest"
 )
 
 // These tests are not parallel, because a party probes ports that other tests may be about to use.
@@ -29,15 +31,15 @@ func newParty(t *testing.T) party {
 	}
 }
 
-// startParty runs a party until it has tried the browser. It returns the link that the browser got.
+// startParty runs a party until it has tried the browser. It returns the link that the browser was led to.
 func startParty(t *testing.T, p party) (_ *testNode, opened string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &testNode{t: t, dir: p.dir, cancel: cancel, code: make(chan int, 1)}
 	links, browser := make(chan string, 1), p.openBrowser
-	p.openBrowser = func(link string) error {
-		links <- link
-		return browser(link)
+	p.openBrowser = func(url string) error {
+		links <- redirectOf(t, url)
+		return browser(url)
 	}
 	go func() {
 		if err := p.run(ctx, terminal.NewStreams(&s.stdout, &s.stderr)); err != nil {
@@ -54,6 +56,16 @@ func startParty(t *testing.T, p party) (_ *testNode, opened string) {
 	s.admin, s.board = urls[0], urls[1]
 	eventually(t, "the party to be ready", func() bool { return getStatus(s.board+"/readyz") == 200 })
 	return s, <-links
+}
+
+// redirectOf returns where a URL leads, or "" if it does not redirect.
+func redirectOf(t *testing.T, url string) string {
+	stop := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	response, _, err := testrequest.Try(t.Context(), &http.Client{CheckRedirect: stop}, http.MethodGet, url, "")
+	if err != nil {
+		return ""
+	}
+	return response.Header.Get("Location")
 }
 
 // wantHostLink checks that a link signs in as the host Anna.
@@ -111,6 +123,25 @@ func TestPartyStartedTwice(t *testing.T) {
 		eventually(t, "the second start to end", func() bool { return len(second.code) > 0 })
 		wantContains(t, second.stdout.String(), "already running", "guests     "+first.board, "host       "+link+"\n")
 		wantHostLink(t, first, link)
+	}
+}
+
+// TestPartyKeepsTheLinkOffTheCommandLine: other users of the computer can read what the browser was started with.
+// That must not make them the host.
+func TestPartyKeepsTheLinkOffTheCommandLine(t *testing.T) {
+	p := newParty(t)
+	checked := make(chan struct{})
+	p.openBrowser = func(url string) error { // startParty has fetched it once, as the host's browser would
+		if again := redirectOf(t, url); again != "" || strings.Contains(url, "#") {
+			t.Errorf("the browser was started with %s, which still leads to %q", url, again)
+		}
+		checked <- struct{}{}
+		return nil
+	}
+	for range 2 { // a second double click too
+		s, link := startParty(t, p)
+		<-checked
+		wantHostLink(t, s, link)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/desktop"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport/auth"
@@ -46,12 +47,25 @@ func (p *party) welcome(ctx context.Context, s *terminal.Streams, headline strin
 		operator := ctl.Command{Admin: admin.URL, DataDir: p.dir}
 		fmt.Fprintf(s.Out, "If the page does not know you, run: %s\n", operator.CommandLine("moderator link NAME"))
 	}
-	if p.openBrowser(hostPage) == nil { // guests scan this window, so it shows the secret only if it must
-		fmt.Fprintln(s.Out, "Your own page opens in the browser. To open it again, start the party once more.")
-		return nil
+	if p.openHostPage(ctx, s, hostPage) != nil { // guests scan this window, so it shows the secret only if it must
+		fmt.Fprintln(s.Out, "No browser has opened. Open your own link on this computer, and keep it secret:")
+		fmt.Fprintf(s.Out, "  host       %s\n", hostPage)
 	}
-	fmt.Fprintln(s.Out, "No browser has opened. Open your own link on this computer, and keep it secret:")
-	fmt.Fprintf(s.Out, "  host       %s\n", hostPage)
+	return nil
+}
+
+// openHostPage starts the browser, and waits until it has fetched the host's link. It fails if there is no browser.
+func (p *party) openHostPage(ctx context.Context, s *terminal.Streams, link string) error {
+	redirect, err := desktop.NewRedirect(link)
+	if err != nil {
+		return err
+	}
+	defer redirect.Close()
+	if err := p.openBrowser(redirect.URL); err != nil {
+		return err
+	}
+	fmt.Fprintln(s.Out, "Your own page opens in the browser. To open it again, start the party once more.")
+	redirect.Wait(ctx)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -56,7 +57,16 @@ func TestPrivateBoardThroughAnEdge(t *testing.T) {
 	if _, err := (&client.API{URL: edge.board}).Board(t.Context()); statusOf(err) != http.StatusUnauthorized {
 		t.Errorf("a stranger: got %v, want 401", err)
 	}
-	ann := edge.login("ann")
+	ann := &client.API{URL: edge.board}
+	if _, err := ann.Login(t.Context(), "ann"); statusOf(err) != http.StatusForbidden {
+		t.Errorf("a name without the room code: got %v, want 403", err)
+	}
+	var room client.Room
+	owner.ctlJSON(&room, "room", "show")
+	ann.Room = room.Code
+	if _, err := ann.Login(t.Context(), "ann"); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := ann.Board(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -77,4 +87,36 @@ func TestPrivateFlagAppliesOnlyOnce(t *testing.T) {
 	if !s.isPrivate() {
 		t.Error("the restart has made the board public")
 	}
+}
+
+// --private=false may stay in a service's configuration. It must not publish a class's board at the next start.
+func TestPrivateFlagAndTheHostsChoice(t *testing.T) {
+	dir, backup := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
+	t.Setenv("PLACED_DATA_DIR", dir)
+	s := serve(t, "--width=100", "--height=100")
+	var made client.Invitation
+	s.ctlJSON(&made, "moderator", "add", "Tess", "--role=host")
+	link := visitor{t: t, url: s.board}.send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, made.Link))
+	host := visitor{t: t, url: s.board, token: decodeReply[client.SignedIn](link).Token}
+	host.change(`"patch":{"invites_only":true}`).want(http.StatusOK)
+	s.stop()
+
+	s = serve(t, "--private=false")
+	if settings := s.settings("get"); !s.isPrivate() || !settings.PrivateByHost {
+		t.Errorf("after a start with --private=false, the settings are %+v", settings)
+	}
+	s.stop()
+
+	s = serve(t, "--private")
+	host.url = s.board
+	host.change(`"patch":{"private":false}`).want(http.StatusForbidden, "an operator has made this board private")
+	s.mustCtl("board", "reset", "--yes", "--backup", backup)
+	s.settings("set", "--private=false")
+	host.change(`"patch":{"private":true}`).want(http.StatusOK)
+	s.stop()
+
+	// The operator may have removed tiles before publishing the board, and the restore brings them back.
+	mustRun(t, "restore", backup, "--data-dir", dir, "--yes")
+	host.url = serve(t).board
+	host.change(`"patch":{"private":false}`).want(http.StatusForbidden)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
+	"image/color"
 	"image/gif"
 	"image/png"
 	"io/fs"
@@ -87,7 +88,8 @@ func coloursIn(t *testing.T, file []byte) []uint8 {
 		all = picture.(*image.Paletted).Pix
 	} else if film, err := gif.DecodeAll(bytes.NewReader(file)); err == nil {
 		for _, frame := range film.Image {
-			all = append(all, frame.Pix...)
+			transparent := func(index uint8) bool { return frame.Palette[index] == color.RGBA{} }
+			all = append(all, slices.DeleteFunc(frame.Pix, transparent)...)
 		}
 	} else {
 		for _, row := range strings.Fields(string(file))[1:] {
@@ -121,13 +123,17 @@ func TestOneRuleSaysWhatIsPublic(t *testing.T) {
 	public := []uint8{testTile, painted}
 	checkExports := func(source ...string) {
 		for format, complete := range map[string][]uint8{
-			"csv": {testTile, painted, hidden, surprise},
-			"gif": {testTile, painted, hidden, surprise},
-			"png": {painted, surprise},
+			"csv": {testTile, painted, hidden},
+			"gif": {testTile, painted, hidden},
+			"png": {testTile, painted},
 		} {
-			for flag, want := range map[string][]uint8{"--public": public, "--public=false": complete} {
-				args := []string{"export", flag, "--format", format, "--rect", "0,0,20,20", "--to", paintedMs}
-				args = append(args, source...)
+			byDefault := public
+			if format == "csv" {
+				byDefault = complete
+			}
+			for flag, want := range map[string][]uint8{"--public": public, "--public=false": complete, "": byDefault} {
+				args := []string{"export", "--format", format, "--rect", "0,0,20,20", "--to", paintedMs}
+				args = slices.Concat(args, strings.Fields(flag), source)
 				r := runPlaced(t.Context(), args...)
 				if r.code != 0 {
 					t.Fatalf("%v: %s", args, r.stderr)

@@ -19,7 +19,7 @@ import (
 // accessFlags configure sign-in, TLS and proxies.
 type accessFlags struct {
 	Auth         string        `default:"" enum:"open,invite,accounts,jwt,proxy," placeholder:"MODE" help:"How players sign in, such as open or invite. The mode is stored for all nodes and later starts (default: the board's last mode; open for a new board). open: choose a name or stay anonymous; invite: personal links (placed ctl invite); accounts: Discord, GitHub, Google, Twitch or another provider; jwt: tokens from an identity provider; proxy: a header from a trusted proxy."`
-	Private      *bool         `help:"Show the board only to people who are signed in. This is stored for all nodes and later starts; --private=false ends it."`
+	Private      *bool         `help:"Show the board only to people who are signed in. This is stored for all nodes and later starts; --private=false ends it, unless a host has chosen it."`
 	AccountsFile string        `type:"path" help:"With --auth=accounts: the providers as JSON, which PLACED_ACCOUNTS may hold instead. Reloaded when it changes."`
 	JWTAlg       string        `default:"" enum:"HS256,RS256,EdDSA,Ed25519," help:"With --auth=jwt: the signing algorithm to accept. It is HS256, RS256 or EdDSA (also called Ed25519)."`
 	JWTKeyFile   string        `type:"path" help:"With --auth=jwt: the provider's public key or certificate, PEM. For HS256, the secret, which PLACED_JWT_SECRET may hold instead. Reloaded when it changes."`

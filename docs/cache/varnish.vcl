@@ -54,13 +54,10 @@ sub vcl_recv {
 		# The cache keeps one copy for the pages of all origins. vcl_deliver adds their CORS headers.
 		set req.http.X-Page-Origin = req.http.Origin;
 		unset req.http.Origin;
-		# While the node is healthy, a board may be 30 s old, because clients catch up over their websocket. Pictures and tile details may
-		# be 8 s old, so that a rollback reaches them within ten. Otherwise they may have any age.
-		if (std.healthy(req.backend_hint)) {
+		# While the node is healthy, pictures and tile details may be 8 s old, so that a rollback reaches them within ten.
+		# A board may be older, because clients catch up over their websocket.
+		if (std.healthy(req.backend_hint) && req.url !~ "^/api/v1/(board$|chunks/)") {
 			set req.grace = 8s;
-			if (req.url ~ "^/api/v1/(board$|chunks/)") {
-				set req.grace = 30s;
-			}
 		}
 		return (hash);
 	}
@@ -103,6 +100,10 @@ sub vcl_backend_fetch {
 }
 
 sub vcl_backend_response {
+	# No copy is served for longer than 30 s, so what is removed or turns private leaves the cache.
+	if (beresp.ttl > 30s) {
+		set beresp.ttl = 30s;
+	}
 	if (bereq.url !~ "^/api/(place/|v1/(board(\.png)?$|overview|config|rankings|chunks|tiles/[0-9/]+$|groups))") {
 		# The page, the live feed, the past and parts of pictures are never sent after they have expired.
 		set beresp.grace = 0s;
@@ -116,9 +117,8 @@ sub vcl_backend_response {
 			set beresp.ttl = 1s; # Varnish ignores the max-age of this status
 		}
 	} else if (beresp.status == 200 || beresp.status == 304) {
-		# If the node stops, the last board stays visible for a day (grace). Varnish asks for changes by ETag (keep).
-		set beresp.grace = 24h;
-		set beresp.keep = 24h;
+		# If the node stops, the last board stays visible for the rest of those 30 s.
+		set beresp.grace = 30s - beresp.ttl;
 	} else if (bereq.is_bgfetch) {
 		# Do not replace a board by an error.
 		return (abandon);

@@ -24,7 +24,7 @@ type Planner interface {
 func NewPlanner(jobs []store.Job, number uint64) Planner {
 	job := findJob(jobs, number)
 	if job != nil && job.Stamp != "" {
-		return &stampPlanner{blobID: job.Stamp, stamp: board.Stamp{Rect: job.Rect}}
+		return &stampPlanner{job: job, stamp: board.Stamp{Rect: job.Rect}}
 	}
 	return NewRollback(jobs, number)
 }

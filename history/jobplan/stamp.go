@@ -30,29 +30,33 @@ func PutStamp(ctx context.Context, st store.CommitWriter, stamp *board.Stamp) (s
 
 // stampPlanner plans every opaque tile of a stamp, even if the tile already has that colour.
 // So the journals record all that the stamp covers.
+// It leaves out the tiles that a later clear or rollback has removed while they waited for their area to open.
 type stampPlanner struct {
-	blobID string
-	stamp  board.Stamp // it has no colours until the blob is read
+	job   *store.Job
+	stamp board.Stamp // it has no colours until the blob is read
 }
 
 // Plan implements Planner.
 func (s *stampPlanner) Plan(
-	ctx context.Context, st history.Reader, _ []store.Job, rect board.Rect,
+	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect,
 ) ([]store.Change, error) {
 	if s.stamp.Colours == nil {
 		if err := s.readColours(ctx, st); err != nil {
 			return nil, fmt.Errorf("history: plan a stamp: %w", err)
 		}
 	}
+	rule := history.NewRuleWithin(jobs, rect)
 	var changes []store.Change
 	s.stamp.Each(rect, func(at board.Point, colour board.Colour) {
-		changes = append(changes, store.Change{At: at, Colour: colour})
+		if !rule.Removed(s.job, at) {
+			changes = append(changes, store.Change{At: at, Colour: colour})
+		}
 	})
 	return changes, nil
 }
 
 func (s *stampPlanner) readColours(ctx context.Context, st history.Reader) error {
-	blob, err := store.ReadBlob(ctx, st, s.blobID)
+	blob, err := store.ReadBlob(ctx, st, s.job.Stamp)
 	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return fmt.Errorf("%w: %w", ErrStampLost, err)
 	}

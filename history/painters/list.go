@@ -22,6 +22,7 @@ import (
 // jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
 // Cost: it reads the journals of the rectangle's blocks once, from an hour before the period.
+// It reads to their ends, or with query.AsOfUntil to an hour after the period.
 func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.PaintersQuery) (board.Painters, error) {
 	blocks, err := st.Blocks(ctx)
 	if err != nil {
@@ -36,7 +37,11 @@ func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.
 		colour:   query.Colour,
 		sinceMs:  sinceMs,
 		untilMs:  untilMs,
+		asOfMs:   history.Never,
 		painters: map[board.UserID]*board.Painter{},
+	}
+	if query.AsOfUntil {
+		t.asOfMs = untilMs
 	}
 	for _, block := range blocks {
 		if !block.Rect().Overlaps(query.Rect) {
@@ -49,6 +54,14 @@ func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.
 	return t.result(), nil
 }
 
+// tileOwners has the painter of each tile of a block that shows a selected placement. The other tiles have nil.
+type tileOwners [board.BlockSize * board.BlockSize]*board.Painter
+
+func (o *tileOwners) set(at board.Point, painter *board.Painter) {
+	column, row := at.X%board.BlockSize, at.Y%board.BlockSize
+	o[row*board.BlockSize+column] = painter
+}
+
 // tally counts placements and visible tiles by user.
 type tally struct {
 	rule     *history.Rule
@@ -56,6 +69,7 @@ type tally struct {
 	colour   *board.Colour // nil for all colours
 	sinceMs  int64
 	untilMs  int64
+	asOfMs   int64 // later placements are ignored
 	painters map[board.UserID]*board.Painter
 }
 
@@ -64,32 +78,36 @@ func (t *tally) addBlock(ctx context.Context, st history.Reader, block board.Blo
 	if err != nil {
 		return err
 	}
-	owners := map[board.Point]*board.Painter{}
+	owners := new(tileOwners)
 	for commit, err := range store.ScanCommits(ctx, st, block, first) {
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
+		if commit.Placements[0].AtMs-journal.LateMsMax > t.asOfMs {
+			break
+		}
 		for i := range commit.Placements {
 			p := &commit.Placements[i]
-			if t.rect.Contains(p.Point()) {
+			if t.rect.Contains(p.Point()) && p.AtMs <= t.asOfMs {
 				t.add(p, owners)
 			}
 		}
 	}
 	for _, painter := range owners {
-		painter.Tiles++
+		if painter != nil {
+			painter.Tiles++
+		}
 	}
 	return nil
 }
 
-// add counts the next placement of a journal.
-// It updates owners, which has the painter of each tile that shows a selected placement.
-func (t *tally) add(p *board.Placement, owners map[board.Point]*board.Painter) {
+// add counts the next placement of a journal, and updates the owner of its tile.
+func (t *tally) add(p *board.Placement, owners *tileOwners) {
 	at := p.Point()
 	public := t.rule.Public(p)
 	if !t.selects(p) {
 		if public {
-			delete(owners, at)
+			owners.set(at, nil)
 		}
 		return
 	}
@@ -105,9 +123,9 @@ func (t *tally) add(p *board.Placement, owners map[board.Point]*board.Painter) {
 	case !public: // the tile keeps its owner
 		painter.RolledBack++
 	case t.rule.Cleared(at, p.AtMs):
-		delete(owners, at)
+		owners.set(at, nil)
 	default:
-		owners[at] = painter
+		owners.set(at, painter)
 	}
 }
 

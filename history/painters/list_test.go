@@ -1,7 +1,9 @@
 package painters
 
 import (
+	"context"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"testing"
@@ -94,5 +96,41 @@ func TestPaintersAreSorted(t *testing.T) {
 	got, err := List(t.Context(), f.Store, nil, board.PaintersQuery{Rect: wholeBoard})
 	if err != nil || len(got.People) != board.PaintersMax+1 || got.People[0].User != "vandal" || got.Placements != board.PaintersMax+2 {
 		t.Errorf("got %+v, %v, want a complete list that starts with the vandal", got, err)
+	}
+}
+
+// countingReader counts the entries of journals that are read.
+type countingReader struct {
+	store.Store
+	entries int
+}
+
+func (c *countingReader) Journal(
+	ctx context.Context, p store.Partition, from uint64,
+) iter.Seq2[store.JournalEntry, error] {
+	return func(yield func(store.JournalEntry, error) bool) {
+		for entry, err := range c.Store.Journal(ctx, p, from) {
+			c.entries++
+			if !yield(entry, err) {
+				return
+			}
+		}
+	}
+}
+
+// The search for an old raid must not take longer as the event goes on.
+func TestAsOfUntilSkipsTheLaterHistory(t *testing.T) {
+	st := &countingReader{Store: mem.New()}
+	w := storetest.NewWriter(t, st.Store)
+	w.Add(board.Placement{User: "troll", Colour: 1, AtMs: hourMs}, board.Point{})
+	for hour := range int64(100) {
+		w.Add(board.Placement{User: "ann", Colour: 2, AtMs: (2 + hour) * hourMs}, board.Point{})
+	}
+	found, err := List(t.Context(), st, nil, board.PaintersQuery{Rect: wholeBoard, UntilMs: hourMs, AsOfUntil: true})
+	if err != nil || len(found.People) != 1 || found.People[0].Tiles != 1 {
+		t.Errorf("got %+v, want the troll with the tile that was visible then (%v)", found.People, err)
+	}
+	if st.entries != 3 {
+		t.Errorf("%d commits were read, want 3: up to the first that is over an hour too late", st.entries)
 	}
 }

@@ -3,6 +3,8 @@
 // By default, Go collects when the heap has doubled. A node's live heap is small (30 MB), and 5,000 placements a second
 // allocate that much every second. Each collection then slows requests for 20 to 40 ms. This package grows the headroom
 // with the allocation rate, up to a limit, and shrinks it when the load ends.
+//
+// A very large heap gets less garbage than Go's default allows.
 package gctune
 
 import (
@@ -16,16 +18,21 @@ import (
 )
 
 const (
-	sampleEvery   = time.Second
-	windowSamples = 5
-	growthMax     = 25  // percent by which the live heap may grow within the window and still count as steady
-	percentMin    = 100 // Go's default GOGC
+	sampleEvery    = time.Second
+	windowSamples  = 5
+	growthMax      = 25  // percent by which the live heap may grow within the window and still count as steady
+	percentDefault = 100 // Go's default GOGC
+	percentMin     = 50
+
+	// largeHeapGarbage is how many bytes of garbage a larger live heap gets, unless that is below percentMin. Such a heap
+	// mostly holds tiles and the store's cache, which have no pointers and so cost a collection little time.
+	largeHeapGarbage = 320 << 20
 )
 
 // Config sets the target interval between collections, and the memory to spend on it.
 type Config struct {
 	Interval    time.Duration // from one collection to the next
-	HeadroomMax int64         // limit on garbage, in bytes; GOGC never falls below 100, though
+	HeadroomMax int64         // limit on garbage, in bytes, where that is more than Go's default
 }
 
 // DefaultConfig returns a node's settings. They keep collections under 1% of the time, even under load.
@@ -45,10 +52,10 @@ func Pace(ctx context.Context, cfg Config) {
 	}
 	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
-	defer debug.SetGCPercent(debug.SetGCPercent(percentMin))
+	defer debug.SetGCPercent(debug.SetGCPercent(percentDefault))
 	samples := []metrics.Sample{{Name: metricLive}, {Name: metricAllocated}}
 	metrics.Read(samples)
-	p := pacer{cfg: cfg, percent: percentMin, allocated: samples[1].Value.Uint64(), at: time.Now()}
+	p := pacer{cfg: cfg, percent: percentDefault, allocated: samples[1].Value.Uint64(), at: time.Now()}
 	for {
 		select {
 		case <-ctx.Done():
@@ -57,7 +64,7 @@ func Pace(ctx context.Context, cfg Config) {
 			metrics.Read(samples)
 			if p.observe(samples[0].Value.Uint64(), samples[1].Value.Uint64(), time.Now()) {
 				debug.SetGCPercent(p.percent)
-				if p.percent == percentMin {
+				if p.percent == percentDefault {
 					debug.FreeOSMemory() // the load has ended: return memory now rather than over minutes
 				}
 			}
@@ -90,7 +97,7 @@ func (p *pacer) observe(live, allocated uint64, now time.Time) bool {
 	if len(p.last) > windowSamples {
 		p.last = slices.Delete(p.last, 0, 1)
 	}
-	low, high, grows := math.MaxInt, percentMin, len(p.last) < windowSamples
+	low, high, grows := math.MaxInt, 0, len(p.last) < windowSamples
 	for _, s := range p.last {
 		want := p.cfg.percent(live, s.rate)
 		low, high = min(low, want), max(high, want)
@@ -101,7 +108,7 @@ func (p *pacer) observe(live, allocated uint64, now time.Time) bool {
 		next = max(next, low)
 	}
 	minor := 5*max(next-p.percent, p.percent-next) < p.percent // under 20%: not worth stopping the world
-	if next == p.percent || minor && next > percentMin {
+	if next == p.percent || minor && next > percentDefault {
 		return false
 	}
 	p.percent = next
@@ -112,5 +119,7 @@ func (p *pacer) observe(live, allocated uint64, now time.Time) bool {
 // per second.
 func (c Config) percent(live uint64, rate float64) int {
 	headroom := min(rate*c.Interval.Seconds(), float64(c.HeadroomMax))
-	return max(percentMin, int(100*headroom/float64(max(live, 1<<20))))
+	liveBytes := float64(max(live, 1<<20))
+	headroom = max(headroom, min(liveBytes, largeHeapGarbage))
+	return max(percentMin, int(100*headroom/liveBytes))
 }

@@ -18,7 +18,9 @@ func TestPercent(t *testing.T) {
 		{"a quiet node", 30 << 20, 1 << 20, 100},
 		{"a storm: five seconds of it are 150 MiB", 30 << 20, 30 << 20, 500},
 		{"headroom at its limit", 32 << 20, 1 << 30, 800},
-		{"a large live heap keeps Go's default", 1 << 30, 1 << 30, 100},
+		{"a large live heap keeps Go's default", 300 << 20, 1 << 30, 100},
+		{"a very large one gets 320 MiB", 500 << 20, 1 << 30, 64},
+		{"but no less than half its size", 1 << 30, 1 << 30, 50},
 		{"nothing has been collected yet", 0, 1 << 20, 500},
 	} {
 		if got := DefaultConfig().percent(c.live, c.rate); got != c.want {
@@ -36,7 +38,7 @@ func TestPacerIgnoresFluctuations(t *testing.T) {
 	if p.observe(1, 30, 32) || p.observe(1, 30, 28) || p.observe(windowSamples-1, 30, 0) || p.observe(1, 30, 30) || p.percent != 500 {
 		t.Errorf("load fluctuates: got %d%%, want a steady 500%%", p.percent)
 	}
-	if p.observe(windowSamples-1, 30, 0) || !p.observe(1, 30, 0) || p.percent != percentMin {
+	if p.observe(windowSamples-1, 30, 0) || !p.observe(1, 30, 0) || p.percent != percentDefault {
 		t.Errorf("load ends: got %d%%, want one change to 100%%", p.percent)
 	}
 }
@@ -64,7 +66,7 @@ type testPacer struct {
 
 func newTestPacer() *testPacer {
 	now := time.Unix(1000, 0)
-	return &testPacer{pacer: pacer{cfg: DefaultConfig(), percent: percentMin, at: now}, now: now}
+	return &testPacer{pacer: pacer{cfg: DefaultConfig(), percent: percentDefault, at: now}, now: now}
 }
 
 // observe takes samples a second apart. Each has live MiB of live heap and newMiB of new allocations.
@@ -102,8 +104,8 @@ func TestPace(t *testing.T) {
 		}
 		time.Sleep(windowSamples * sampleEvery)
 		synctest.Wait()
-		if got := gogc(); got != percentMin {
-			t.Errorf("when all is quiet: got %d%%, want %d%%", got, percentMin)
+		if got := gogc(); got != percentDefault {
+			t.Errorf("when all is quiet: got %d%%, want %d%%", got, percentDefault)
 		}
 		runtime.KeepAlive(live)
 	})

@@ -1,17 +1,8 @@
 // Package guestlist finds the guests' names in a text that a host has pasted or saved.
-// Names are public, so no mail address and no whole row of a table ever becomes a name.
 //
-// The package uses these words:
+// The text is a table, or else a plain list: one name on each line, or a mail's recipients. In a table, the headings
+// in the first line or the host choose the columns. The package never guesses what a doubtful name means. It leaves
+// that name out and gives the reason, so that the host can confirm or correct it.
 //
-//   - A table is a text with several columns, such as the export of a gradebook.
-//   - A plain list is any other text. Each of its items, such as a line or a mail's recipient, is a row with one cell.
-//   - A heading says what a column holds, such as "First name".
-//   - A title says what the list is about, such as "Class 7b".
-//   - A name source is the column that holds a name, or the two columns that hold a first and a last name.
-//     A table has several name sources if it lists several guests in each row.
-//   - An entry is a guest, or a part of the text that is left out.
-//
-// Begin with Read in list.go, which splits the text into rows and cells (tables.go, plain_list.go).
-// Then List.Entries turns the rows into entries, for a host who checks the result.
-// List.Certain does that for callers that cannot ask the host.
+// Begin with Read in list.go, which splits the text into rows. List.Entries then turns the rows into guests.
 package guestlist

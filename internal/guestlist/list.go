@@ -2,42 +2,22 @@ package guestlist
 
 import (
 	"errors"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/placed-board/placed/internal/pasted"
 )
-
-// headingRowsMax is how many rows are searched for the headings, which may follow a title.
-const headingRowsMax = 20
-
-// noHeadingRow is the headingRow of a List without headings.
-const noHeadingRow = -1
 
 // ErrNoNames means that a list has nothing that could be a name.
 var ErrNoNames = errors.New("there are no names in it: write one name per line")
 
 // List is a text that has been split into rows and cells.
 type List struct {
-	rows       []row
-	namesMax   int             // Entries refuses a list with more names
-	isTable    bool            // otherwise it is a plain list
-	headingRow int             // the index of the row with the headings, or noHeadingRow
-	columns    []pasted.Column // says for each column which part of a name it probably holds, if any
-	isCertain  bool            // the host need not confirm columns
-}
-
-// row is a row of a table, or an item of a plain list. It has at least one cell.
-type row struct {
-	line   int    // where the row begins in the text, counted from 1
-	marker string // the number or bullet before an item
-	cells  []string
-}
-
-// cell returns the text in a column, or "" if the row does not have it.
-func (r row) cell(column int) string {
-	if column >= len(r.cells) {
-		return ""
-	}
-	return r.cells[column]
+	rows     []pasted.Row // each row of a plain list has one cell
+	isTable  bool
+	headings []pasted.Column // what the first row says about each column, or nil if that row has no headings
+	namesMax int             // Entries refuses a list with more names
 }
 
 // Read splits a text into rows and cells. It refuses a text with more than limit lines, or with none.
@@ -47,25 +27,30 @@ func Read(text string, limit int) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := tableWithHeadings(lines)
-	if list == nil {
-		list = tableWithoutHeadings(lines)
+	lines = slices.DeleteFunc(lines, func(line pasted.Line) bool { return trimCell(line.Text) == "" })
+	if len(lines) == 0 {
+		return nil, ErrNoNames
 	}
-	if list == nil {
-		list = plainListOfLines(lines)
+	list := &List{namesMax: limit}
+	if separator := tableSeparator(lines); separator != "" {
+		list.rows, list.isTable = pasted.Rows(lines, separator), true
+	} else {
+		list.rows = plainRows(lines)
 	}
 	if len(list.rows) == 0 {
 		return nil, ErrNoNames
 	}
-	list.namesMax = limit
+	list.headings = headingColumns(list.rows[0].Cells)
 	return list, nil
 }
 
-// HasHeading reports whether a heading such as "name" stands above the names.
-func (l *List) HasHeading() bool { return l.headingRow != noHeadingRow }
-
-// Columns says for each column which part of a name it probably holds. It returns nil if the host must choose.
-func (l *List) Columns() []pasted.Column { return l.columns }
+// Columns returns what the headings say about each column. It returns nil for a table without headings.
+func (l *List) Columns() []pasted.Column {
+	if !l.isTable {
+		return []pasted.Column{pasted.Name}
+	}
+	return l.headings
+}
 
 // Table returns a preview of the first rows in which the given columns are chosen, or nil for a plain list.
 func (l *List) Table(columns []pasted.Column) *pasted.Table {
@@ -73,8 +58,99 @@ func (l *List) Table(columns []pasted.Column) *pasted.Table {
 		return nil
 	}
 	var rows [][]string
-	for _, r := range l.rows[max(l.headingRow, 0):] {
-		rows = append(rows, r.cells)
+	for _, row := range l.rows {
+		rows = append(rows, row.Cells)
 	}
 	return pasted.NewTable(rows, columns)
+}
+
+// tableSeparator returns the separator of the headings, or else the one that splits the most lines.
+// It returns "" for a plain list.
+func tableSeparator(lines []pasted.Line) string {
+	for _, separator := range pasted.Separators {
+		cells := pasted.Cells(lines[0].Text, separator)
+		if len(cells) > 1 && headingColumns(cells) != nil {
+			return separator
+		}
+	}
+	linesWith := map[string]int{}
+	for _, line := range lines {
+		if recipientsOf(line.Text, len(lines) == 1) == nil {
+			linesWith[separatorOf(line.Text)]++
+		}
+	}
+	commonest := slices.MaxFunc(pasted.Separators, func(a, b string) int { return linesWith[a] - linesWith[b] })
+	if linesWith[commonest] == 0 {
+		return ""
+	}
+	return commonest
+}
+
+var (
+	// quotedOrWink matches the places where a separator separates nothing: between quotes, and in "Bob ;)".
+	quotedOrWink = regexp.MustCompile(`"[^"]*"|;-?\)`)
+	// lastNameFirst matches a name such as "Lovelace, Ada". CSV has no space after its commas.
+	lastNameFirst = regexp.MustCompile(`^[^,@\d]+,\p{Zs}[^,@\d]+$`)
+)
+
+// separatorOf returns the first separator that stands between two cells of a line, or "".
+func separatorOf(line string) string {
+	line = trimCell(quotedOrWink.ReplaceAllString(line, "text"))
+	for _, separator := range pasted.Separators {
+		isPartOfName := separator == "," && lastNameFirst.MatchString(line)
+		if strings.Contains(line, separator) && !isPartOfName {
+			return separator
+		}
+	}
+	return ""
+}
+
+// plainRows returns a row for each of a mail's recipients, and for each other line.
+func plainRows(lines []pasted.Line) []pasted.Row {
+	var rows []pasted.Row
+	for _, line := range lines {
+		items := recipientsOf(line.Text, len(lines) == 1)
+		if items == nil {
+			items = []string{line.Text}
+		}
+		marker := line.Marker
+		for _, item := range items {
+			if cell := pasted.CleanCell(trimCell(item)); cell != "" {
+				rows = append(rows, pasted.Row{Line: line.Number, Cells: []string{marker + cell}})
+				marker = ""
+			}
+		}
+	}
+	return rows
+}
+
+// trimCell removes the separators of empty cells around a text, as in "Ann;;".
+func trimCell(text string) string { return strings.Trim(text, " \t;,") }
+
+var (
+	// recipientsHeader matches the start of a mail's line of recipients, in the languages of the page.
+	recipientsHeader = regexp.MustCompile(`(?i)^(to|cc|bcc|an|kopie|para|cco|à|cci|do|dw|udw) ?: +`)
+	// recipient matches "ann@example.org" or "Lee, Ann <ann@example.org>", and the separator after it.
+	recipient = regexp.MustCompile(` *([^\s,;"<>]+@[^\s,;"<>]+|[^\t;<>]*<[^<>]*@[^<>]*>) *([,;]|$)`)
+)
+
+// recipientsOf splits a line of a mail's recipients, and returns nil for any other line.
+// The recipients need no addresses if they follow a header such as "To:", or if the list has no other line.
+func recipientsOf(line string, isOnlyLine bool) []string {
+	header := recipientsHeader.FindString(line)
+	line = line[len(header):]
+	if strings.Contains(line, "@") && recipient.ReplaceAllString(line, "") == "" {
+		return recipient.FindAllString(line, -1)
+	}
+	if header == "" && !isOnlyLine {
+		return nil
+	}
+	switch separator := separatorOf(line); separator {
+	case "\t": // a row of a spreadsheet
+		return nil
+	case "":
+		return []string{line}
+	default:
+		return pasted.Cells(line, separator)
+	}
 }

@@ -1,25 +1,18 @@
 package guestlist
 
 import (
-	"slices"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/placed-board/placed/internal/pasted"
 )
 
-// The shapes of three exports, with made-up pupils.
+// The shapes of two exports, with made-up pupils.
 const (
-	teams = "1. Summary\t\nMeeting title\tArt\nAttended participants\t2\nStart time\t1/4/27, 9:00:00 AM\n\n" +
-		"2. Participants\nName\tFirst Join\tLast Leave\tEmail\tRole\n" +
-		"Ann Lee\t1/4/27, 9:01:00 AM\t1/4/27, 9:45:00 AM\tann@example.org\tAttendee\n" +
-		"Bob Ray\t1/4/27, 9:02:00 AM\t1/4/27, 9:45:00 AM\t\tAttendee\n\n" +
-		"3. In-Meeting Activities\nName\tJoin Time\tEmail\n" +
-		"Ann Lee\t1/4/27, 9:01:00 AM\tann@example.org\nBob Ray\t1/4/27, 9:02:00 AM\t\n"
-	classroom = "Last Name,First Name,Email Address,Poster\nDate,,,4-Jan-2027\nPoints,,,100\n" +
+	meeting   = "1. Summary\t\nAttended participants\t2\n\nName\tRole\nAnn Lee\tAttendee\nAnn Lee\tAttendee\n"
+	gradebook = "Last Name,First Name,Email Address,Poster\nDate,,,4-Jan-2027\nPoints,,,100\n" +
 		"Lee,Ann,ann@example.org,90\nRay,Bob,bob@example.org,\n"
-	canvas = "Student,ID,SIS User ID,SIS Login ID,Section,Poster (77)\n    Points Possible,,,,,100\n" +
-		"\"Lee, Ann\",501,U1,ann@example.org,7b,90\n\"Student, Test\",9,,3f2a,7b,\n"
 )
 
 // describe returns the guests' names, and in their places the reasons for what is left out.
@@ -51,53 +44,78 @@ func TestEntries(t *testing.T) {
 	const both = "Ann Lee|Bob Ray"
 	for _, c := range [][2]string{
 		{"Ann Lee\nZoë Class\nAnn Lee", "Ann Lee|Zoë Class|Ann Lee"},
-		{"\ufeffClass 7b\r\n\r\nAnn  Lee \r\nZoe\u0308\u00a0Class\r\n", "-title|Ann Lee|Zoë Class"},
+		{"\ufeffName:\r\n\r\nAnn  Lee \r\nZoe\u0308\u00a0Class\r\n", "-heading|Ann Lee|Zoë Class"},
 		{"Art club:\n1. Ann Lee\n• “Bob Ray”", "-title|" + both},
 		{"1.\tAnn Lee\n2.\tBob Ray", both},
 		{"１．ルーシー\n２）　Ｋｅｎ\n・花子　山田", "ルーシー|Ｋｅｎ|花子 山田"},
 		{`["Ann Lee", "Bob Ray"]`, both},
-		{"Ann Lee,\nBob Ray;", both},
-		{"Class 7b\nAnn, Bob, Cy", "-title|Ann|Bob|Cy"},
-		{"Ann Lee\nGuests\nBob Ray", "Ann Lee|-title|Bob Ray"},
-		{"Friday\nName\nAnn Lee", "-heading|-heading|Ann Lee"},
-		{"Ann\noperator\nBob;7b\nCy\nDi 4.3.2015\nEd", "Ann|-invalid|-row|Cy|-row|Ed"},
-		{"@ann\nP@ul\nAgent 007\nLee, Ann\nTo Lam", "@ann|P@ul|Agent 007|Lee, Ann|To Lam"},
+		{"Ann Lee,\n;;\nBob Ray;", both},
+		{"Ann, Bob, Cy", "Ann|Bob|Cy"},
+		{"Lee, Ann\n\"Davis, Jr., Sammy\"\n\"Al \"\"Ace\"\"\"\nBob ;)", `Lee, Ann|Davis, Jr., Sammy|Al "Ace"|Bob ;)`},
+		{"Ann\noperator\n\"Bob\nJos\ufffd", "Ann|-invalid|-invalid|-invalid"},
+
+		// Only the first line can have headings.
+		{"Ann\nBob\nNom\nGuest\nCy", "Ann|Bob|Nom|Guest|Cy"},
+		{"Friday\nName\nAnn Lee\nGuests\nBob Ray", "Friday|-title|Ann Lee|-title|Bob Ray"},
+		{"Nom\nAnn Lee", "-title|Ann Lee"},
+		{"Kaname\nAnn Lee", "Kaname|Ann Lee"},
+		{"Name;Age\nAnn;9\nBob\nName;Age\nTotal;9", "-heading|Ann|Bob|-title|-title"},
 
 		// Mail.
 		{"Ann Lee <ann@example.org>; Bob Ray <bob@example.org>", both},
 		{"To: Ann Lee <ann@example.org>,\n 'Bob Ray' <bob@example.org>, cy@example.org", both + "|-address"},
 		{"From: Tess <t@example.org>\nTo: Ann Lee; Bob Ray\nSubject: Art", "-title|" + both + "|-title"},
 		{`"Lee, Ann" <ann@example.org>, Ray, Bob <bob@example.org>`, "Lee, Ann|Ray, Bob"},
-		{`"ann@example.org" <ann@example.org>, Bob <bob@school>`, "-address|Bob"},
-		{"Ann Lee (ann@example.org)\nBob Ray - bob@example.org", both},
-		{"ann@example.org, bob@example.org", "-address|-address"},
-		{"cy＠example.org\ndi@example.\u200borg", "-address|-address"},
+		{`"ann@example.org" <ann@example.org>, cy@example.org, Bob <bob@school>`, "-address|-address|Bob"},
+		{"To: Ann <ann@example.org>\nCc: Ann <ann@example.org>", "Ann|-repeated"},
+		{"Ann Lee (ann@example.org)\nBob Ray - bob@example.org", "Ann Lee|-address"},
 		{"Name\tAge\nann@example.org\t9\nBob <bob@example.org>\t9", "-heading|-address|Bob"},
-		{"Ann Lee, ann@example.org\nBob Ray, bob@example.org", both},
 
 		// Tables.
-		{"Art\t\t\nNr.\tName\tVorname\n1.\tLee\tAnn\n\t\t\n3\t\t", "-heading|-heading|Ann Lee|-empty"},
-		{"Group\tStudent name\nClass 7\tAnn Lee", "-heading|Ann Lee"},
+		{"\t\t\nNr.\tName\tVorname\n1.\tLee\tAnn\n\t\t\n3\t\t", "-heading|Ann Lee|-empty"},
 		{"| Name | Age |\n|---|---|\n| Ann Lee | 9 |", "-heading|Ann Lee"},
-		{"Class 7b\nAnn Lee,2015-03-04,ann@example.org\nBob Ray,2015-06-07", "-title|" + both},
-		{"Ann Lee 4.3.2015 Main Street\nBob Ray 7 June 2015", both},
-		{"Ann Lee\t2015-03-04", "Ann Lee"},
+		{"First name, Last name\nAnn, Lee", "-heading|Ann Lee"},
 		{"name,seat\nAnn \"Ace\" Lee,5\"\nBob,6\"", `-heading|Ann "Ace" Lee|Bob`},
-		{"Name\tName\nAnn\tBob\nCy\t", "-heading|Ann|Cy|Bob"},
-		{"Name;Age\nAnn;9\nBob\nName;Age\nAnn;10", "-heading|Ann|Bob|-heading|Ann"},
-		{"Name,Mail\nAnn,a@example.org\nAnn,b@example.org\nAnn,a@example.org", "-heading|Ann|Ann|-repeated"},
-		{"Username,Name\nalee,Ann Lee", "-heading|Ann Lee"},
-		{teams, strings.Repeat("-heading|", 6) + both + "|-heading|-heading|-repeated|-repeated"},
-		{classroom, "-heading|-heading|-heading|" + both},
-		{canvas, "-heading|-heading|Lee, Ann|-heading"},
+		{"name,note\nAnn,\"good\" kid\nBob,\"two\nlines\"\nCy,", "-heading|Ann|Bob|Cy"},
+		{"name,seat\nLee, Ann,5\nBob,6,", "-heading|-row|Bob"},
+		{"Name\t\nAnn\t7b", "-heading|Ann"},
+		{"Name\tName\nAnn\tBob\nCy\t\n\tDi", "-heading|Ann|Cy|Bob|Di"},
+		{"Name,Joined\nAnn O'Neil,9:00\nBob,9:01\nann O’Neil,9:20", "-heading|Ann O'Neil|Bob|-repeated"},
+		{"name,first_name,last_name\nAnn Lee,Ann,Lee\nBob Ray,,", "-heading|Ann Lee|-empty"},
+		{gradebook, "-heading|-title|-title|" + both},
 
 		// The host must choose.
-		{"Username,Kind\nalee,Ann Lee", ""},
-		{"Ann\tLee\nBob\tRay", ""},
-		{"Trip\nAnn;Lee;4.3.2015;ann@example.org\nBob;Ray;7.6.2015", ""},
+		{"Ann Lee\t2015-03-04", ""},
+		{"Ann\nBob;7b\nCy", ""},
+		{"Ann Lee, ann@example.org\nBob Ray, bob@example.org", ""},
+		{"Class 7b\nName;Age\nAnn;9", ""},
+		{meeting, ""},
 	} {
 		if got := describe(t, c[0], nil); got != c[1] {
 			t.Errorf("%q:\ngot  %s\nwant %s", c[0], got, c[1])
+		}
+	}
+}
+
+// Other players see a name, so an address, a birthday or a phone number in it needs the host's tick.
+func TestPersonalDataWaitsForTheHost(t *testing.T) {
+	for want, texts := range map[Reason][]string{
+		Address: {"ann@example.org", "cy＠example.org", "di@example.\u200borg", "@ann"},
+		Row: {
+			"Flo 4th March 2015", "Gil +447700900123", "Ann 4-Mar-15", "Ann 4Mar15", "Ann 4 March", "Ann 4/3",
+			"Ann040315", "Ann ２０１５", "Ann ٢٠١٥", "Ann 06 39 98", "Ann 12 High Street", "2",
+		},
+		"": {"Ann 2", "Agent 007", "Class 7b", "R2D2", "h4x0r", "Ann (9)", "Louis XIV", "🐸", "Ann :)", "To Lam"},
+	} {
+		for _, text := range texts {
+			list, err := Read("Bob\n"+text, 2)
+			if err != nil {
+				t.Fatal(err)
+			}
+			entries, err := list.EntriesByHeadings()
+			if err != nil || entries[1].LeftOut != want || entries[1].Name == "" {
+				t.Errorf("%q: got %+v, %v; want a name and the reason %q", text, entries, err, want)
+			}
 		}
 	}
 }
@@ -125,14 +143,14 @@ func TestLongListsAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := list.Certain(); err == nil {
+	if _, err := list.EntriesByHeadings(); err == nil {
 		t.Error("too many names on one line passed")
 	}
 }
 
-// FuzzEntries checks that no address or date becomes a name, and that every row has an entry.
+// FuzzEntries checks that no address or year becomes a guest's name, and that every row has an entry.
 func FuzzEntries(f *testing.F) {
-	for _, seed := range []string{teams, classroom, canvas, `To: "A, B" <a@b.cd>; e@f.gh`, "1. A\nGuests\nB 1.2.2003"} {
+	for _, seed := range []string{meeting, gradebook, `To: "A, B" <a@b.cd>; e@f.gh`, "1. A\nGuests\nB 1.2.2003"} {
 		f.Add(seed, uint8(0))
 	}
 	f.Fuzz(func(t *testing.T, text string, column uint8) {
@@ -140,15 +158,19 @@ func FuzzEntries(f *testing.F) {
 		if err != nil {
 			return
 		}
-		_, _ = list.Certain()
+		_, _ = list.EntriesByHeadings()
 		columns := append(make([]pasted.Column, column%4), pasted.Name)
 		list.Table(columns)
 		entries, err := list.Entries(columns)
 		if err == nil && len(entries) != len(list.rows) {
 			t.Fatalf("%d rows have %d entries", len(list.rows), len(entries))
 		}
-		if i := slices.IndexFunc(entries, func(e Entry) bool { return isPersonalData(string(e.Name)) }); i >= 0 {
-			t.Fatalf("the name %q", entries[i].Name)
+		for _, entry := range entries {
+			digits := strings.FieldsFunc(string(entry.Name), func(r rune) bool { return !unicode.IsDigit(r) })
+			isPersonal := strings.Contains(string(entry.Name), "@") || len([]rune(strings.Join(digits, ""))) > 3
+			if entry.LeftOut == "" && (isPersonal || entry.Name == "") {
+				t.Fatalf("the guest %q", entry.Name)
+			}
 		}
 	})
 }

@@ -77,6 +77,9 @@ func (l Limit) GarbageBytes() int64 { return l.share(4, 256<<20, 256<<20) }
 // ResponseCacheBytes returns the size of each cache of past boards and pictures.
 func (l Limit) ResponseCacheBytes() int64 { return l.share(32, 256<<20, 256<<20) }
 
+// DownloadBytes returns the total size of the responses and messages that may wait for slow clients.
+func (l Limit) DownloadBytes() int64 { return l.share(8, 2<<30, 512<<20) }
+
 // CachedPlayers returns for how many players a node caches the name and the network. Each takes about 500 bytes.
 func (l Limit) CachedPlayers() int { return int(l.share(8<<10, 1<<19, 1<<17)) }
 

@@ -2,6 +2,7 @@ package names
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -28,7 +29,20 @@ const (
 	WordIsHeading = "heading"
 	WordIsLong    = "long"
 	WordIsEmpty   = "not_a_word"
+	WordIsSyntax  = "syntax"
 )
+
+// syntax matches the patterns and data formats of other filters. Taken literally, such a text would not block the
+// words that it stands for. The disguised words "a$$", "sh!t" and "f*ck" do not match.
+var syntax = regexp.MustCompile(strings.Join([]string{
+	`[\\\[\]{}]`,                // sk[ua]nk, slug\w*, and JSON
+	`\pL[?|]|\pL\+([^+]|$)`,     // weasels?, toad|newt, ra+t
+	`\(.*\pL|\pL.*\)`,           // weasel(s), rat (mild)
+	`^\^\pL|\.[*+]|^/.+/\pL*$`,  // ^rat$, rat.*, /rat/i
+	`^%\pL|\pL%$`,               // %rat%
+	`[\pL"'] ?[:=] ?[\pL\pN"']`, // rat: 3, "word": "rat"
+	`</|(^| )(#|//) `,           // XML, and comments
+}, "|"))
 
 // WordList is what a pasted text says.
 type WordList struct {
@@ -37,7 +51,7 @@ type WordList struct {
 	Table   *pasted.Table // nil if the text is not a table
 }
 
-// LeftOutWord is a part of a list that blocks nothing.
+// LeftOutWord is a part of a list that blocks nothing. It is also the error that refuses the list.
 type LeftOutWord struct {
 	Line   int    `json:"line"`
 	Text   string `json:"text"`
@@ -50,12 +64,16 @@ func ParseBlocklist(text string) (*Blocklist, error) {
 	if err != nil {
 		return nil, err
 	}
+	isSyntax := func(word LeftOutWord) bool { return word.Reason == WordIsSyntax }
+	if i := slices.IndexFunc(list.LeftOut, isSyntax); i >= 0 { // its commas may only look like those of a table
+		return nil, &list.LeftOut[i]
+	}
 	if list.Table != nil && slices.Contains(list.Table.Columns, "") {
 		const format = "the list is a table, and column %d has no words to block: keep only the words"
 		return nil, fmt.Errorf(format, slices.Index(list.Table.Columns, "")+1)
 	}
 	if len(list.LeftOut) > 0 {
-		return nil, list.LeftOut[0].fault()
+		return nil, &list.LeftOut[0]
 	}
 	// A list such as "rat toad newt" is probably meant as three words. Two words may well be one phrase.
 	isOneUnquotedEntry := len(list.Words) == 1 && !strings.ContainsAny(text, doubleQuotes)
@@ -66,21 +84,25 @@ func ParseBlocklist(text string) (*Blocklist, error) {
 	return NewBlocklist(list.Words), nil
 }
 
-// fault returns an error that tells the host what to change.
-func (w LeftOutWord) fault() error {
+// Error tells the host what to change.
+func (w *LeftOutWord) Error() string {
 	switch w.Reason {
 	case WordIsLong:
 		const format = "line %d: %.20q… has more than %d characters: write each word on a line of its own"
-		return fmt.Errorf(format, w.Line, w.Text, BlockedWordCharsMax)
+		return fmt.Sprintf(format, w.Line, w.Text, BlockedWordCharsMax)
 	case WordIsHeading:
-		return fmt.Errorf("line %d: %q looks like headings: remove the line", w.Line, w.Text)
+		return fmt.Sprintf("line %d: %q looks like headings: remove the line", w.Line, w.Text)
+	case WordIsSyntax:
+		const format = "line %d: %#q looks like a pattern, a comment or a JSON object, which placed cannot use: " +
+			"write only plain words, with a * at an end to block longer forms"
+		return fmt.Sprintf(format, w.Line, pasted.Shorten(w.Text))
 	}
-	return fmt.Errorf("line %d: %q is not a word: remove it", w.Line, w.Text)
+	return fmt.Sprintf("line %d: %q is not a word: remove it", w.Line, w.Text)
 }
 
 // ReadWords reads words that line breaks, commas, semicolons or tabs separate. In a table, it reads the given columns.
 // If columns is nil, it leaves out the columns of numbers and ratings.
-// It refuses only a list that exceeds one of the limits.
+// It refuses only a list that exceeds one of the limits. If too much is left out, the error is a *LeftOutWord.
 func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 	lines, err := pasted.Lines(text, wordLinesMax)
 	if err != nil {
@@ -123,6 +145,8 @@ func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 // add puts a word into Words or LeftOut.
 func (l *WordList) add(word string, line int) {
 	switch {
+	case syntax.MatchString(word):
+		l.LeftOut = append(l.LeftOut, LeftOutWord{line, word, WordIsSyntax})
 	case utf8.RuneCountInString(word) > BlockedWordCharsMax:
 		l.LeftOut = append(l.LeftOut, LeftOutWord{line, word, WordIsLong})
 	case isEmptyWord(word):
@@ -138,7 +162,7 @@ func (l *WordList) checkLimits() error {
 		return errTooManyWords
 	}
 	if len(l.LeftOut) > leftOutWordsMax {
-		return l.LeftOut[0].fault()
+		return &l.LeftOut[0]
 	}
 	return nil
 }

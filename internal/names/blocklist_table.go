@@ -27,13 +27,16 @@ type wordTable struct {
 
 // cellsOf splits a line at the first kind of separator that it has. It returns nil unless two cells are filled.
 func cellsOf(line string) []string {
-	for _, separator := range []string{"\t", ";", ","} {
+	for _, separator := range pasted.Separators {
 		if !strings.Contains(line, separator) {
 			continue
 		}
 		cells := pasted.Cells(line, separator)
+		for len(cells) > 0 && cells[len(cells)-1] == "" {
+			cells = cells[:len(cells)-1]
+		}
 		firstFilled := slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
-		if firstFilled < len(cells)-1 { // the last cell is never empty, so that is a second one
+		if firstFilled < len(cells)-1 { // the last cell is not empty, so that is a second one
 			return cells
 		}
 	}

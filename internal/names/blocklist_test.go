@@ -155,6 +155,29 @@ func TestUnclearWordListsAreRefused(t *testing.T) {
 	}
 }
 
+// A pattern that is saved as a word blocks nothing, although the host believes that it does.
+func TestPatternsAreRefused(t *testing.T) {
+	for _, text := range []string{
+		"weasels?", "sk[ua]nk", "(toad|newt)", "toad|newt", `slug\w*`, "ra+t", "ra{1,3}t", "weasel(s)", "^rat$", "rat.*",
+		"/rat/i", "%rat%", "rat: 3", "<w>rat</w>", "rat # a rodent", `{"word": "rat", "level": 1}`,
+		"{\"words\":\n[\"rat\"]}", strings.Repeat("a", 70) + "|b",
+	} {
+		const want = "looks like a pattern, a comment or a JSON object"
+		_, err := ParseBlocklist("ant\n" + text)
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "line 2:") {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+	for _, word := range []string{
+		"a$$", "@$$", "sh!t", "sh!+", "|diot", "f*ck", "*rat*", "r.a.t.", "c++", "18+", "100%",
+		"#rat", "s/m", ":)", "(.)(.)",
+	} {
+		if list, err := ParseBlocklist(word); err != nil || list.Find(strings.Trim(word, "*")) != word {
+			t.Errorf("%q does not block itself: %v", word, err)
+		}
+	}
+}
+
 func TestLongerNames(t *testing.T) {
 	list := NewBlocklist([]string{"ant", "*rat*", "ann*", "f***", "idiot"})
 	names := []string{"Ant", "Anton", "Grant", "Pirate", "Big Rat", "Ann", "Fiona", "Antje", "Anthea"}

@@ -74,15 +74,19 @@ func Parse(text string) (board.Name, error) {
 	}
 }
 
-// Same reports whether two names differ at most in case, in invisible characters, or in how their accents are stored.
-func Same(a, b board.Name) bool {
-	canonical := func(name board.Name) string {
-		if normalised, err := Parse(string(name)); err == nil {
-			name = normalised
-		}
-		return strings.ToLower(string(name))
+// Same reports whether two names differ at most in case, in invisible characters, in the shape of their apostrophes,
+// or in how their accents are stored.
+func Same(a, b board.Name) bool { return Key(a) == Key(b) }
+
+// straightApostrophes undoes what phones and word processors do to a typed apostrophe.
+var straightApostrophes = strings.NewReplacer("’", "'", "‘", "'", "ʼ", "'")
+
+// Key returns a text that two names share exactly if they are the Same.
+func Key(name board.Name) string {
+	if normalised, err := Parse(string(name)); err == nil {
+		name = normalised
 	}
-	return canonical(a) == canonical(b)
+	return straightApostrophes.Replace(strings.ToLower(string(name)))
 }
 
 // Visible returns the text without the invisible characters that change nothing, and with plain spaces.

@@ -16,7 +16,7 @@ import (
 type Line struct {
 	Number int    // counted from 1, with the blank lines
 	Marker string // the number or bullet that stood before Text, with its spaces
-	Text   string // it keeps the tabs at its start, so that a table keeps its columns
+	Text   string // it keeps the tabs at its ends, so that a table keeps its columns
 }
 
 const (
@@ -35,8 +35,9 @@ var (
 	marker = regexp.MustCompile(`^(?:` + ambiguousMarker + `(?:\p{Zs}+|(\t))|` + clearMarker + `\p{Zs}*)`)
 	// tightNumber matches a number that has no space after it, as in "1.Ann".
 	tightNumber = regexp.MustCompile(`^(\d{1,5}[.)])\pL\p{Ll}`)
-	// decoration matches the lines that have no content: Markdown's fences and table rules, and an array's brackets.
-	decoration = regexp.MustCompile("^(```\\w*|\\|[-:| ]*-[-:| ]*\\||\\[|\\])$")
+	// decoration matches the lines that have no content: Markdown's fences and table rules, an array's brackets,
+	// and Excel's "sep=;".
+	decoration = regexp.MustCompile("^(```\\w*|\\|[-:| ]*-[-:| ]*\\||\\[|\\]|sep=.?)$")
 )
 
 // Lines returns the lines of a text that are not blank. It also reads a JSON array of strings, and a table in Markdown.
@@ -58,13 +59,14 @@ func Lines(text string, limit int) ([]Line, error) {
 		if len(lines) == limit {
 			return nil, fmt.Errorf("the list has more than %d lines: shorten it", limit)
 		}
-		indent := line[:strings.Index(line, content)]
-		mark, rest := CutMarker(withoutFrame(content))
-		leadingTabs := strings.Repeat("\t", strings.Count(indent, "\t"))
-		lines = append(lines, Line{Number: number, Marker: mark, Text: leadingTabs + rest})
+		before, after, _ := strings.Cut(line, content)
+		mark, rest := CutMarker(tabsIn(before) + withoutFrame(content) + tabsIn(after))
+		lines = append(lines, Line{Number: number, Marker: mark, Text: rest})
 	}
 	return lines, nil
 }
+
+func tabsIn(text string) string { return strings.Repeat("\t", strings.Count(text, "\t")) }
 
 // withoutFrame turns the bars of a row in Markdown into tabs, and removes the brackets around quoted items.
 func withoutFrame(line string) string {
@@ -107,43 +109,10 @@ func Unquote(text string) string {
 	}
 	inner := text[start : len(text)-size]
 	isApostrophe := closing == '\'' || closing == '’'
-	if !isApostrophe && strings.ContainsRune(inner, closing) { // two pairs, as in "Ann" and "Bob"
+	const escapedQuote = `""`                                                                 // as in CSV
+	hasTwoPairs := strings.ContainsRune(strings.ReplaceAll(inner, escapedQuote, ""), closing) // "Ann" and "Bob"
+	if hasTwoPairs && !isApostrophe {
 		return text
 	}
-	return textfile.TrimBlank(inner)
-}
-
-// Cells splits a row at a separator, unquotes the cells, and drops the empty ones at its end. A separator between
-// double quotes is part of the cell, as in CSV. Unlike in CSV, a quote in any other place is an ordinary character.
-func Cells(row, separator string) []string {
-	var cells []string
-	for more := true; more; {
-		cell, rest, isQuoted := cutQuoted(strings.TrimLeft(row, " "))
-		if isQuoted && (rest == "" || strings.HasPrefix(rest, separator)) {
-			row, more = strings.CutPrefix(rest, separator)
-		} else {
-			cell, row, more = strings.Cut(row, separator)
-			cell = Unquote(cell)
-		}
-		cells = append(cells, textfile.TrimBlank(textfile.UnescapeCell(cell)))
-	}
-	for len(cells) > 0 && cells[len(cells)-1] == "" {
-		cells = cells[:len(cells)-1]
-	}
-	return cells
-}
-
-// cutQuoted splits a text into the content of the double quotes at its start, and what follows them after any spaces.
-func cutQuoted(text string) (content, rest string, ok bool) {
-	if !strings.HasPrefix(text, `"`) {
-		return "", "", false
-	}
-	for i := 1; i < len(text); i++ {
-		if strings.HasPrefix(text[i:], `""`) { // an escaped quote
-			i++
-		} else if text[i] == '"' {
-			return strings.ReplaceAll(text[1:i], `""`, `"`), strings.TrimLeft(text[i+1:], " "), true
-		}
-	}
-	return "", "", false
+	return textfile.TrimBlank(strings.ReplaceAll(inner, escapedQuote, `"`))
 }

@@ -1,14 +1,10 @@
 package pasted
 
 import (
-	"encoding/csv"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
-
-	"github.com/placed-board/placed/internal/textfile"
 )
 
 func TestLines(t *testing.T) {
@@ -19,6 +15,7 @@ func TestLines(t *testing.T) {
 		"*a\n-b-\n88\n3.5\n1.FC\nA. Lee":             `1"*a" 2"-b-" 3"88" 4"3.5" 5"1.FC" 6"A. Lee"`,
 		"1.\ta\n\t\tb\n\t\t":                         `1"\ta" 2"\t\tb"`,
 		"```csv\n|a|b|\n|:--|--|\n```":               `2"a\tb"`,
+		"sep=;\na\t\t":                               `2"a\t\t"`,
 		`["a", "\u00e9"]`:                            `1"a" 2"é"`,
 		"['a', 'b']\n[\n\"c\",\n]\n[MOD] Tom\n[Ann]": `1"'a', 'b'" 3"\"c\"," 5"[MOD] Tom" 6"[Ann]"`,
 	} {
@@ -36,22 +33,28 @@ func TestLines(t *testing.T) {
 	}
 }
 
-func TestCells(t *testing.T) {
-	for row, want := range map[string][]string{
-		`a, b ,,c,,`:               {"a", "b", "", "c"},
-		`"a, b", "say ""hi""" ,""`: {"a, b", `say "hi"`},
-		`The "Rock","Al" Y,5",x`:   {`The "Rock"`, `"Al" Y`, `5"`, "x"},
-		`"open,b`:                  {`"open`, "b"},
-		`“a”,„b“,« c »,'O'Neil',「d」`:  {"a", "b", "c", "O'Neil", "d"},
-		`“a” and “b”,'t Hart,'=1+1,'`: {"“a” and “b”", "'t Hart", "=1+1", "'"},
+func TestRows(t *testing.T) {
+	for text, want := range map[string]string{
+		"a, b ,,c,\n,,\n1. d":           `1["a" "b" "" "c" ""] 3["1. d"]`,
+		`"a, b", "say ""hi""",""`:       `1["a, b" "say \"hi\"" ""]`,
+		"\"two\n\nlines\",a\nb":         `1["two\nlines" "a"] 4["b"]`,
+		"The \"Rock\",5\",x\nb":         `1["The \"Rock\"" "5\"" "x"] 2["b"]`,
+		"a,\"open\nb,\"Al\" Y\nc,\"d\"": `1["a" "open"] 2["b" "Al\" Y"] 3["c" "d"]`,
+		`“a”,„b“,« c »,'O'Neil',「d」`:    `1["a" "b" "c" "O'Neil" "d"]`,
+		`“a” and “b”,'t Hart,'=1+1,'`:   `1["“a” and “b”" "'t Hart" "=1+1" "'"]`,
 	} {
-		if got := Cells(row, ","); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", row, got, want)
+		lines, err := Lines(text, 7)
+		var got []string
+		for _, row := range Rows(lines, ",") {
+			got = append(got, fmt.Sprintf("%d%q", row.Line, row.Cells))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
 }
 
-// FuzzReader checks that any text gives clean lines in order, and that a cell survives the way a spreadsheet saves it.
+// FuzzReader checks that any text gives clean lines in order, and no row without cells.
 func FuzzReader(f *testing.F) {
 	for _, seed := range []string{"1. a\n• “b”", `"a,""b""",c`, `["a","b"]`, "|a|b|\r\n|-|-|", "\t1.\ta\u2028'b'"} {
 		f.Add(seed)
@@ -65,16 +68,13 @@ func FuzzReader(f *testing.F) {
 				t.Fatalf("after line %d: %+v", last, line)
 			}
 			last = line.Number
-			cell := textfile.TrimBlank(line.Text)
-			if cell == "" || cell != textfile.UnescapeCell(cell) {
-				continue
+		}
+		for _, separator := range Separators {
+			for _, row := range Rows(lines, separator) {
+				if len(row.Cells) == 0 || row.Line > last {
+					t.Fatalf("%d lines have the row %+v", last, row)
+				}
 			}
-			row := `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
-			strict, err := csv.NewReader(strings.NewReader(row + ",x," + row)).Read()
-			if got := Cells(row+",x,"+row, ","); err != nil || !slices.Equal(got, strict) {
-				t.Fatalf("got %q, want %q (%v)", got, strict, err)
-			}
-			Cells(line.Text, ";")
 		}
 	})
 }

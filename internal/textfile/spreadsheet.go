@@ -3,6 +3,7 @@ package textfile
 import (
 	"regexp"
 	"strings"
+	"unicode/utf8"
 )
 
 // Guests choose their names, so a name must never run as a spreadsheet formula.
@@ -14,7 +15,9 @@ var (
 
 // EscapeCell escapes text that a spreadsheet would run as a formula.
 func EscapeCell(text string) string {
-	if !strings.ContainsAny(text, "=+-@\t\r＝＋－＠") { // an export asks for millions of cells
+	// An export asks for millions of cells, and few of them can match.
+	first, _ := utf8.DecodeRuneInString(text)
+	if !strings.ContainsRune("'=+-@\r＝＋－＠", first) && !strings.ContainsAny(text, ";,\t") {
 		return text
 	}
 	return formula.ReplaceAllString(text, "${1}'${2}")

@@ -24,10 +24,11 @@ func findLinks(placements []placement, r rule) (links []link) {
 			continue
 		}
 		ownTraits, ownCell := r.traitsOf(p), cellOf(p.Tile, r.cellTiles)
-		if latest[ownTraits] == nil {
-			latest[ownTraits] = map[cell]int{}
-		}
 		latestInCell := latest[ownTraits]
+		if latestInCell == nil {
+			latestInCell = map[cell]int{}
+			latest[ownTraits] = latestInCell
+		}
 		for _, near := range ownCell.neighbourhood() {
 			earlier, exists := latestInCell[near]
 			if !exists {
@@ -49,12 +50,12 @@ func findLinks(placements []placement, r rule) (links []link) {
 
 func abs(n int64) int64 { return max(n, -n) }
 
-// cell is a position in a grid.
-type cell struct{ column, row int }
+// cell is a position in a grid. It has eight bytes, because Go's maps are fastest with such keys.
+type cell struct{ column, row int32 }
 
 // cellOf returns the cell that contains a tile, if the board is divided into squares with a side of cellTiles.
 func cellOf(tile board.Point, cellTiles int) cell {
-	return cell{column: tile.X / cellTiles, row: tile.Y / cellTiles}
+	return cell{column: int32(tile.X / cellTiles), row: int32(tile.Y / cellTiles)}
 }
 
 // neighbourhood returns the cell itself and the eight cells around it.

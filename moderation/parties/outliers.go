@@ -52,9 +52,9 @@ func OutliersFirst(changes []board.TileChange) []Person {
 	// Each aspect puts the changes on a grid of its own. Changes in the same cell or in adjacent cells are alike.
 	// The grids of time and colour have only one row.
 	placeCell := func(c board.TileChange) cell { return cellOf(c.Tile, placeCellTiles) }
-	timeCell := func(c board.TileChange) cell { return cell{column: int((c.AtMs - startMs) / periodMs)} }
+	timeCell := func(c board.TileChange) cell { return cell{column: int32((c.AtMs - startMs) / periodMs)} }
 	// The factor 2 leaves an empty cell between two colours, so that different colours are never alike.
-	colourCell := func(c board.TileChange) cell { return cell{column: 2 * int(c.Colour)} }
+	colourCell := func(c board.TileChange) cell { return cell{column: 2 * int32(c.Colour)} }
 
 	people := splitByPerson(changes)
 	rateTypicality(people, AspectColour, colourCell)

@@ -1,6 +1,10 @@
 package parties
 
-import "github.com/placed-board/placed/board"
+import (
+	"slices"
+
+	"github.com/placed-board/placed/board"
+)
 
 // noIndex is the index of a placement that does not exist.
 const noIndex = -1
@@ -9,8 +13,22 @@ const noIndex = -1
 // index as its change has in Spot.Changes.
 type placement struct {
 	board.TileChange
+	painter  *painter
 	previous int // the index of the previous placement on the same tile, or noIndex
 	origin   origin
+}
+
+// painter sums up all placements of one person.
+type painter struct {
+	tiles   int            // how many placements the person has made
+	colours []board.Colour // the different colours of those placements
+}
+
+func (p *painter) add(c board.TileChange) {
+	p.tiles++
+	if !slices.Contains(p.colours, c.Colour) {
+		p.colours = append(p.colours, c.Colour)
+	}
 }
 
 // origin says when and on what a placement was painted. A repair inherits the origin of the placement that it restores.
@@ -27,9 +45,17 @@ type origin struct {
 func toPlacements(changes []board.TileChange) []placement {
 	placements := make([]placement, len(changes))
 	latestOnTile := map[board.Point]int{}
+	painters := map[board.UserID]*painter{}
 	for i, c := range changes {
+		by := painters[c.User]
+		if by == nil {
+			by = &painter{}
+			painters[c.User] = by
+		}
+		by.add(c)
 		previous, isPainted := latestOnTile[c.Tile]
-		p := placement{TileChange: c, previous: noIndex, origin: origin{atMs: c.AtMs, onPaintedTile: isPainted}}
+		p := placement{TileChange: c, painter: by, previous: noIndex}
+		p.origin = origin{atMs: c.AtMs, onPaintedTile: isPainted}
 		if isPainted {
 			p.previous = previous
 			beforePrevious := placements[previous].previous

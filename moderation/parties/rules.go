@@ -42,7 +42,7 @@ type rule struct {
 
 // traits is what two placements must have in common for a link. A rule sets only the fields that it compares.
 type traits struct {
-	user          board.UserID
+	painter       *painter
 	network       string
 	colour        board.Colour
 	onPaintedTile bool
@@ -52,7 +52,6 @@ type traits struct {
 func rulesFor(spot Spot) []rule {
 	const anyTimeMs = math.MaxInt64
 	cooldownMs := max(spot.CooldownMs, cooldownMinMs)
-	tilesBy, coloursBy := tallyByUser(spot.Changes)
 	always := func(placement) bool { return true }
 	noTraits := func(placement) traits { return traits{} }
 
@@ -61,7 +60,9 @@ func rulesFor(spot Spot) []rule {
 			// One person draws. This rule does not link their placements on blank tiles with those on painted tiles,
 			// which may be another drawing. The third rule does, if the colour is the same.
 			appliesTo: always,
-			traitsOf:  func(p placement) traits { return traits{user: p.User, onPaintedTile: p.origin.onPaintedTile} },
+			traitsOf: func(p placement) traits {
+				return traits{painter: p.painter, onPaintedTile: p.origin.onPaintedTile}
+			},
 			cellTiles: largeCellTiles,
 			withinMs:  anyTimeMs,
 		},
@@ -76,44 +77,30 @@ func rulesFor(spot Spot) []rule {
 		{
 			// One person's line of one colour runs from blank tiles onto painted tiles.
 			appliesTo: always,
-			traitsOf:  func(p placement) traits { return traits{user: p.User, colour: p.Colour} },
+			traitsOf:  func(p placement) traits { return traits{painter: p.painter, colour: p.Colour} },
 			cellTiles: largeCellTiles,
 			withinMs:  anyTimeMs,
 		},
 		{
 			// A crowd paints in any colours, and each of its people places only a few tiles.
-			appliesTo: func(p placement) bool { return tilesBy[p.User] <= fewTiles },
+			appliesTo: func(p placement) bool { return p.painter.tiles <= fewTiles },
 			traitsOf:  noTraits,
 			cellTiles: smallCellTiles,
 			withinMs:  togetherCooldowns * cooldownMs,
 		},
 		{
 			// Several people spray random colours over a drawing.
-			appliesTo: func(p placement) bool { return p.origin.onPaintedTile && len(coloursBy[p.User]) > fewColours },
+			appliesTo: func(p placement) bool { return p.origin.onPaintedTile && len(p.painter.colours) > fewColours },
 			traitsOf:  noTraits,
 			cellTiles: smallCellTiles,
 			withinMs:  togetherCooldowns * cooldownMs,
 		},
 		{
 			// A vandal signs up as a new user for every tile, from one network, and paints in several places.
-			appliesTo: func(p placement) bool { return tilesBy[p.User] == 1 && spot.Networks[p.User] != "" },
+			appliesTo: func(p placement) bool { return p.painter.tiles == 1 && spot.Networks[p.User] != "" },
 			traitsOf:  func(p placement) traits { return traits{network: spot.Networks[p.User], colour: p.Colour} },
 			cellTiles: wholeBoard,
 			withinMs:  togetherCooldowns * cooldownMs,
 		},
 	}
-}
-
-// tallyByUser returns how many tiles each person has placed, and which colours each person has used.
-func tallyByUser(changes []board.TileChange) (map[board.UserID]int, map[board.UserID]map[board.Colour]bool) {
-	tilesBy := map[board.UserID]int{}
-	coloursBy := map[board.UserID]map[board.Colour]bool{}
-	for _, c := range changes {
-		tilesBy[c.User]++
-		if coloursBy[c.User] == nil {
-			coloursBy[c.User] = map[board.Colour]bool{}
-		}
-		coloursBy[c.User][c.Colour] = true
-	}
-	return tilesBy, coloursBy
 }

@@ -6,6 +6,7 @@ package room
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/placed-board/placed/people/internal/event"
 )
@@ -23,21 +24,35 @@ func NewService(journal *event.Journal, state *State) *Service {
 
 // State is the seed after the journal's events so far. The zero value is the state before the first event.
 type State struct {
-	seed string
+	seed    string
+	offAtMs int64 // when the code was last turned off
 }
 
 // Apply applies the next event.
 func (st *State) Apply(e *event.Event) {
-	if set, ok := e.Body.(event.RoomSet); ok {
-		st.seed = set.Seed
+	set, ok := e.Body.(event.RoomSet)
+	if !ok {
+		return
+	}
+	st.seed = set.Seed
+	if set.Seed == "" {
+		st.offAtMs = e.AtMs
 	}
 }
 
-// Seed returns the seed of the code, or "" if the room needs no code.
+// Seed returns the seed of the code, or "" if the code is off.
 func (s *Service) Seed() string {
 	s.journal.RLock()
 	defer s.journal.RUnlock()
 	return s.state.seed
+}
+
+// SpareSeed returns the seed for a private board that has neither a stored code nor another lock. Nothing has to be
+// written first, so such a board is never open. Turning the code off changes this seed, so no withdrawn code returns.
+func (s *Service) SpareSeed() string {
+	s.journal.RLock()
+	defer s.journal.RUnlock()
+	return "spare " + strconv.FormatInt(s.state.offAtMs, 10)
 }
 
 // Set makes a new room code if on is true, and otherwise turns the code off.

@@ -85,11 +85,11 @@ func (c *copier) readJobs(ctx context.Context) (rows []store.Row, _ error) {
 	return rows, nil
 }
 
-// sameStage reports whether two rows have the same job, and agree on whether it is done.
+// sameStage reports whether two rows have the same job, in the same walk, and agree on whether it is done.
 func sameStage(a, b store.Row) bool {
 	x, _ := store.DecodeJobRow(a) // a row that does not decode is no job
 	y, _ := store.DecodeJobRow(b)
-	return a.Key == b.Key && x.Done == y.Done
+	return a.Key == b.Key && x.Done == y.Done && len(x.Opened) == len(y.Opened)
 }
 
 // readHeads sets the cut. Each journal is read before those that it refers to: placements refer to settings, and settings and groups need the

@@ -281,15 +281,36 @@ type guardedFile struct {
 	vfs.File
 	guard *guard
 	name  string
+
+	written      int64 // bytes
+	reserveBytes int64 // how much to preallocate at once; 0 unless the file is a log
+	reservedTo   int64 // the offset at which the preallocated space ends
+}
+
+// logReserveBytes is the most space that is preallocated at once, after the end of a log. At least half of it is always
+// left, so the commits in flight succeed even if another program fills the disk. Later commits wait for space.
+const logReserveBytes = 4 << 20
+
+// Preallocate implements vfs.File, and leaves the work to Write. The engine asks for 110% of its largest memtable for
+// each of several logs, however small the board is. It has no option for that size.
+func (f *guardedFile) Preallocate(_, length int64) error {
+	f.reserveBytes = min(length, logReserveBytes)
+	return nil
 }
 
 // Write implements vfs.File; what is left of a partial write is tried again.
 func (f *guardedFile) Write(p []byte) (n int, err error) {
+	end := f.written + int64(len(p))
+	if f.reserveBytes > 0 && f.reservedTo-end < f.reserveBytes/2 {
+		f.reservedTo = end + f.reserveBytes
+		_ = f.File.Preallocate(end, f.reserveBytes) // optional: a lack of space shows in the write
+	}
 	err = f.guard.retry(f.name, func() error {
 		m, err := f.File.Write(p[n:])
 		n += m
 		return err
 	})
+	f.written += int64(n)
 	return n, f.guard.exitOnError(f.name, err)
 }
 

@@ -123,10 +123,10 @@ func encodeSnapshot(key []byte, s *store.Snapshot) []byte {
 	return b
 }
 
-// decodeSnapshot decodes a snapshot without aliasing b; ok is false when the checksum is wrong.
+// decodeSnapshot decodes a snapshot, whose data then shares memory with b; ok is false when the checksum is wrong.
 func decodeSnapshot(key, b []byte) (s store.Snapshot, ok bool) {
 	if len(b) < 12 || binary.LittleEndian.Uint32(b) != crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, b[4:]) {
 		return store.Snapshot{}, false
 	}
-	return store.Snapshot{Version: binary.LittleEndian.Uint64(b[4:]), Data: append([]byte(nil), b[12:]...)}, true
+	return store.Snapshot{Version: binary.LittleEndian.Uint64(b[4:]), Data: b[12:]}, true
 }

@@ -7,8 +7,24 @@ import (
 	"sync"
 )
 
-// Each request and reply is a whole gob stream: the definitions of its types, then its value. A new decoder needs far longer for the
-// definitions than for the value. A process always sends the same ones, so decoders are reused and skip them.
+// Each request and reply is a whole gob stream: the definitions of its types, then its value. Encoding or decoding the
+// definitions takes far longer than the value. A process always sends the same ones, so a codec handles them once.
+
+var (
+	requests codec[request]
+	replies  codec[reply]
+)
+
+// codec encodes and decodes one kind of message. It is safe for concurrent use.
+type codec[M request | reply] struct {
+	encoders, decoders sync.Pool
+}
+
+// encoder is a gob encoder whose output begins with the type definitions.
+type encoder struct {
+	*gob.Encoder
+	output bytes.Buffer
+}
 
 // decoder is a gob decoder that has read some type definitions.
 type decoder struct {
@@ -17,19 +33,25 @@ type decoder struct {
 	types []byte
 }
 
-var decoders sync.Pool
-
-func encode[M request | reply](message *M) []byte {
-	var b bytes.Buffer
-	if err := gob.NewEncoder(&b).Encode(message); err != nil {
+func (c *codec[M]) encode(message *M) []byte {
+	e, _ := c.encoders.Get().(*encoder)
+	if e == nil {
+		e = new(encoder)
+		e.Encoder = gob.NewEncoder(&e.output)
+	}
+	if err := e.Encode(message); err != nil {
 		panic(fmt.Sprintf("remote: encode %T: %v", message, err)) // messages hold plain values only
 	}
-	return b.Bytes()
+	encoded := bytes.Clone(e.output.Bytes())
+	types, _ := cutTypes(encoded)
+	e.output.Truncate(len(types)) // gob does not write the definitions a second time
+	c.encoders.Put(e)
+	return encoded
 }
 
-func decode[M request | reply](b []byte, message *M) error {
+func (c *codec[M]) decode(b []byte, message *M) error {
 	types, value := cutTypes(b)
-	d, _ := decoders.Get().(*decoder)
+	d, _ := c.decoders.Get().(*decoder)
 	if d != nil && bytes.Equal(d.types, types) {
 		d.input.Reset(value)
 	} else {
@@ -40,7 +62,7 @@ func decode[M request | reply](b []byte, message *M) error {
 	if err := d.Decode(message); err != nil {
 		return fmt.Errorf("remote: decode %T: %w", message, err)
 	}
-	decoders.Put(d)
+	c.decoders.Put(d)
 	return nil
 }
 

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -134,5 +136,39 @@ func TestScansAreLimited(t *testing.T) {
 		}
 		<-server.scanning
 		waiting.Wait()
+	})
+}
+
+// TestRowReadsAreLimited: a crowd's reads wait on their edge, up to a timeout, and other calls do not wait for them.
+func TestRowReadsAreLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var sent atomic.Int64
+		answer, server := make(chan struct{}), NewServer("board", mem.New())
+		s := New("board", func(ctx context.Context, request []byte) ([]byte, error) {
+			sent.Add(1)
+			<-answer
+			return server.Handle(ctx, request)
+		})
+		var calls sync.WaitGroup
+		for range 3 * rowReadsMax {
+			calls.Go(func() {
+				if _, err := s.Row(t.Context(), store.Shard(0), "ann"); !errors.Is(err, store.ErrNotFound) {
+					t.Errorf("a read that has waited: got %v, want ErrNotFound", err)
+				}
+			})
+		}
+		calls.Go(func() { _, _ = s.Head(t.Context(), store.Settings()) })
+		synctest.Wait()
+		if got := sent.Load(); got != rowReadsMax+1 {
+			t.Errorf("the server got %d calls, want %d reads of rows and the read of a head", got, rowReadsMax)
+		}
+
+		hurried, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if _, err := s.Row(hurried, store.Shard(0), "bob"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("a read that cannot wait: got %v, want a timeout", err)
+		}
+		close(answer)
+		calls.Wait()
 	})
 }

@@ -19,9 +19,9 @@ type restartCheck struct {
 // exchange sends a request. If the server has restarted, it waits for the check, and sends the request again.
 func (s *Store) exchange(ctx context.Context, q request) (r reply, _ error) {
 	q.Server = s.server.Load()
-	b, err := s.send(ctx, encode(&q))
+	b, err := s.send(ctx, requests.encode(&q))
 	if err == nil {
-		err = decode(b, &r)
+		err = replies.decode(b, &r)
 	}
 	if err != nil {
 		return reply{}, err

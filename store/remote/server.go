@@ -35,7 +35,7 @@ func NewServer(boardID string, st store.Store) *Server {
 // Handle answers one request. It fails only if the request does not decode; errors of the store travel in the reply.
 func (s *Server) Handle(ctx context.Context, encoded []byte) ([]byte, error) {
 	var q request
-	if err := decode(encoded, &q); err != nil {
+	if err := requests.decode(encoded, &q); err != nil {
 		return nil, err
 	}
 	r, err := s.admit(ctx, &q)
@@ -43,7 +43,7 @@ func (s *Server) Handle(ctx context.Context, encoded []byte) ([]byte, error) {
 		r.Err = newStoreError(err)
 	}
 	r.Server = s.id
-	return encode(&r), nil
+	return replies.encode(&r), nil
 }
 
 // admit runs a request or refuses it. Scans take turns page by page, so together they take at most one processor from placements.

@@ -21,6 +21,9 @@ const (
 	firstPageEntries = 4
 	pageGrowth       = 8
 	pageEntriesMax   = 2048
+	// rowReadsMax is how many calls of Row are under way at once. Further ones wait. Each viewer with a name costs such
+	// a call, so a crowd that connects queues on its edges, and not in front of the placements on their owner.
+	rowReadsMax = 8
 )
 
 // Call delivers a request to Server.Handle and returns the reply. Its error wraps store.ErrClosed if it has certainly sent nothing.
@@ -32,8 +35,9 @@ type Store struct {
 	// store.ErrClosed and its error. It is optional. Set it before the first call.
 	CheckRestart func(ctx context.Context, restarted store.Store) error
 
-	board string
-	send  Call
+	board    string
+	send     Call
+	rowReads chan struct{} // has an element for each call of Row that is under way
 
 	server   atomic.Uint64 // the ID of the accepted Server; 0 before its first reply
 	checking sync.Mutex    // guards check
@@ -44,7 +48,9 @@ type Store struct {
 }
 
 // New returns a Store that talks to the Server with the same boardID.
-func New(boardID string, send Call) *Store { return &Store{board: boardID, send: send} }
+func New(boardID string, send Call) *Store {
+	return &Store{board: boardID, send: send, rowReads: make(chan struct{}, rowReadsMax)}
+}
 
 // call sends one request. It returns the error of the connection or that of the real store.
 func (s *Store) call(ctx context.Context, q request) (r reply, err error) {
@@ -99,6 +105,14 @@ func (s *Store) Head(ctx context.Context, p store.Partition) (store.Head, error)
 
 // Row implements store.Store.
 func (s *Store) Row(ctx context.Context, p store.Partition, key string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout) // includes the wait
+	defer cancel()
+	select {
+	case s.rowReads <- struct{}{}:
+		defer func() { <-s.rowReads }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 	r, err := s.call(ctx, request{Method: methodRow, Partition: p, Key: key})
 	return r.Value, err
 }

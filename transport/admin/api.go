@@ -19,7 +19,6 @@ import (
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/blocklist"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -59,7 +58,6 @@ type Deps struct {
 	Attachments *attachment.Store // keeps the rules, the links and the logo
 	Blocklist   *blocklist.Filter
 	Auth        *auth.Authenticator
-	Clients     *limit.Clients  // limits the requests of each address
 	Problems    *problem.Writer // counts the failures of streamed answers
 	Log         *slog.Logger
 

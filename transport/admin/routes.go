@@ -154,7 +154,6 @@ func playerRoutes(deps *Deps) []route.Route {
 			Groups:         deps.Groups,
 			Registry:       deps.Registry,
 			RegistryErrors: deps.Auth.RegistryErrors,
-			Clients:        deps.Clients,
 			Timeout:        deps.DeskTimeout,
 		},
 	)

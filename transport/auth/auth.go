@@ -33,7 +33,6 @@ type Authenticator struct {
 
 	accountSignIn *accountSignIn
 	ownAccount    *ownAccount
-	postQR        route.Handler
 	mode          Mode
 	signer        *Signer
 }
@@ -96,7 +95,6 @@ func New(cfg Config, deps Deps) *Authenticator {
 
 		accountSignIn: accountSignIn,
 		ownAccount:    newOwnAccount(cfg, deps, parts, links),
-		postQR:        qrcode.Handler(deps.Clients),
 		mode:          cfg.Mode,
 		signer:        parts.signer,
 	}
@@ -126,7 +124,8 @@ func (a *Authenticator) Routes() []route.Route {
 		{Method: "POST", Path: "/api/v1/link", Role: route.Stranger, Handle: a.Links.postLink},
 		{Method: "POST", Path: "/api/v1/link/replace", Role: route.SignedIn, Handle: postReplaceLink},
 		{Method: "POST", Path: "/api/v1/me/erase", Role: route.SignedIn, Handle: a.ownAccount.postErase},
-		{Method: "POST", Path: "/api/v1/qr", Role: route.Anyone, Handle: a.postQR},
+		{Method: "POST", Path: "/api/v1/projector", Role: route.Stranger, Handle: a.onlyWithLinks(a.postProjector)},
+		{Method: "POST", Path: "/api/v1/qr", Role: route.Anyone, Costly: true, Handle: qrcode.Post},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}", Role: route.Stranger, Handle: getAccount},
 		{Method: "GET", Path: "/api/v1/accounts/{provider}/back", Role: route.Stranger, Handle: getAccountBack},
 		{Method: "POST", Path: "/api/v1/accounts/name", Role: route.Stranger, Handle: postAccountName},

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/reload"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/transport/auth/jwt"
+	"github.com/placed-board/placed/transport/auth/oauth"
 	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
@@ -28,6 +31,7 @@ type Identifier struct {
 
 	signer    *Signer
 	jwts      jwt.Verifier
+	providers *reload.Value[[]*oauth.Provider]
 	registry  *people.Service
 	replaced  *replacedSet
 	nameRules *nameRules
@@ -47,6 +51,7 @@ func newIdentifier(
 		queryTimeout: cfg.QueryTimeout,
 		signer:       signer,
 		jwts:         deps.Tokens,
+		providers:    deps.Providers,
 		registry:     deps.Registry,
 		replaced:     replaced,
 		nameRules:    rules,
@@ -57,16 +62,21 @@ func newIdentifier(
 	}
 }
 
-// Access returns who may see the board and paint at the moment. It reads only memory.
-func (i *Identifier) Access() board.Access {
+// Access returns who may see the board and paint at the moment. It does not read the store.
+func (i *Identifier) Access() board.Access { return i.AccessWith(i.registry.Room.Seed() != "") }
+
+// AccessWith returns who may see the board and paint once the room code has been turned on or off.
+func (i *Identifier) AccessWith(codeIsOn bool) board.Access {
 	settings := i.board.Settings()
 	settings.SignIn = string(i.mode) // a node keeps its mode until it restarts
-	return settings.Access(i.registry.Room.Seed() != "")
+	lacksLock := settings.Private && i.mode == Accounts &&
+		slices.ContainsFunc(i.providers.Get(), (*oauth.Provider).AdmitsAnybody)
+	return settings.Access(codeIsOn || lacksLock)
 }
 
 // isShutOut reports whether a valid sign-in does not count at the moment.
 func (i *Identifier) isShutOut(who Identity) bool {
-	return who.Anonymous && i.Access().ShutsOutAnonymous()
+	return who.Anonymous && i.Access().ShutsOutAnonymous(who.gaveRoomCode)
 }
 
 // Identify returns the user of a request. A bearer token wins over a cookie.
@@ -75,8 +85,8 @@ func (i *Identifier) isShutOut(who Identity) bool {
 // A visitor who is shut out counts as nobody. That is no error, so their cookie stays, and works again later.
 func (i *Identifier) Identify(r *http.Request) (Identity, error) {
 	who, err := i.byCredentials(r)
-	if i.isShutOut(who) {
-		return Identity{}, nil
+	if err == nil && (who.User == "" || i.isShutOut(who)) {
+		return i.byPass(r), nil
 	}
 	return who, err
 }
@@ -201,7 +211,7 @@ func (i *Identifier) Caller(r *http.Request, needed route.Role) (route.Caller, e
 // So most requests cost no lookup of a ban, and the staff counts as Named on the routes of players.
 func (i *Identifier) roleOf(ctx context.Context, who Identity, needed route.Role) route.Role {
 	switch {
-	case who.User == "" && i.Access().Private:
+	case !who.MayWatch() && i.Access().Private:
 		return route.Stranger
 	case who.User == "":
 		return route.Anyone

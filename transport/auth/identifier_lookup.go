@@ -106,8 +106,12 @@ func (i *Identifier) wasReplaced(anonymous board.UserID) bool {
 
 // SignedOut reports whether a sign-in has ended since Identify returned it: its token has expired, or its name was
 // revoked, was erased, or has a new link or owner. It also reports a visitor who is shut out by now.
+// Without a user, it is true unless a projector's pass is still valid.
 // It reads the store only for a name without an owner, on a board where players can claim it.
 func (i *Identifier) SignedOut(who Identity, now time.Time) bool {
+	if who.User == "" {
+		return !i.isHostEntry(who.passOf)
+	}
 	if !who.Expires.IsZero() && now.Unix() >= who.Expires.Unix() {
 		return true
 	}

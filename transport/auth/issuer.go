@@ -120,12 +120,14 @@ func (i *Issuer) signOut(w http.ResponseWriter, r *http.Request) {
 // signOutErased is signOut for a user who has erased themselves. The browser forgets them, unless they are banned.
 func (i *Issuer) signOutErased(w http.ResponseWriter, r *http.Request, erased Identity) {
 	i.cookies.deleteSession(w, r)
+	i.cookies.deletePass(w, r)
 	i.bans.forget(w, r, erased)
 }
 
 // postLogout answers POST /api/logout. The server stores no tokens, so it only changes the cookies.
 func (i *Issuer) postLogout(w http.ResponseWriter, r *http.Request) error {
 	i.signOut(w, r)
+	i.cookies.deletePass(w, r)
 	w.Header().Set("Cache-Control", httpjson.CacheNone)
 	w.WriteHeader(http.StatusNoContent)
 	return nil

@@ -22,12 +22,15 @@ const (
 )
 
 // LinkCode returns the code of an entry's link, or "" for a malformed ID.
-func (s *Signer) LinkCode(entryID string) string {
+func (s *Signer) LinkCode(entryID string) string { return s.signEntry(linkDomain, entryID) }
+
+// signEntry returns a code that has the ID of an entry and its signature for one purpose, or "" for a malformed ID.
+func (s *Signer) signEntry(domain, entryID string) string {
 	id, err := hex.DecodeString(entryID)
 	if err != nil || len(id) != entryIDBytes {
 		return ""
 	}
-	return base64.RawURLEncoding.EncodeToString(append(id, s.linkMac(id)...))
+	return base64.RawURLEncoding.EncodeToString(append(id, s.mac(domain, id)[:linkMacBytes]...))
 }
 
 // EntryOfLink returns the ID of the entry with this code or link.
@@ -35,6 +38,11 @@ func (s *Signer) EntryOfLink(code string) (entryID string, ok bool) {
 	if _, afterMark, isLink := strings.Cut(code, LinkMark); isLink {
 		code = afterMark
 	}
+	return s.openEntry(linkDomain, code)
+}
+
+// openEntry returns the ID in a code that signEntry has made for the same purpose.
+func (s *Signer) openEntry(domain, code string) (entryID string, ok bool) {
 	if len(code) != linkCodeChars {
 		return "", false
 	}
@@ -44,10 +52,8 @@ func (s *Signer) EntryOfLink(code string) (entryID string, ok bool) {
 		return "", false
 	}
 	id, mac := raw[:entryIDBytes], raw[entryIDBytes:]
-	if !hmac.Equal(mac, s.linkMac(id)) {
+	if !hmac.Equal(mac, s.mac(domain, id)[:linkMacBytes]) {
 		return "", false
 	}
 	return hex.EncodeToString(id), true
 }
-
-func (s *Signer) linkMac(id []byte) []byte { return s.mac(linkDomain, id)[:linkMacBytes] }

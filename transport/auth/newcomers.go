@@ -31,28 +31,28 @@ var roomLetters = base32.NewEncoding("ABCDEFGHJKLMNPQRSTUVWXYZ23456789")
 // a closed network, the room code and the captcha. It also starts the wait before the first tile, which actors enforce.
 // No address is exempt from them, because everybody behind a local proxy appears to connect from this machine.
 type Newcomers struct {
-	mode     Mode
-	access   func() board.Access
-	signer   *Signer
-	captcha  *captcha.Gate
-	bans     *browserBans
-	registry *people.Service
-	networks *networks.Service
-	board    Board
-	clients  *limit.Clients
+	mode       Mode
+	identifier *Identifier
+	signer     *Signer
+	captcha    *captcha.Gate
+	bans       *browserBans
+	registry   *people.Service
+	networks   *networks.Service
+	board      Board
+	clients    *limit.Clients
 }
 
 func newNewcomers(cfg Config, deps Deps, parts *shared) *Newcomers {
 	return &Newcomers{
-		mode:     cfg.Mode,
-		access:   parts.identifier.Access,
-		signer:   parts.signer,
-		captcha:  parts.captcha,
-		bans:     parts.browserBans,
-		registry: deps.Registry,
-		networks: deps.Networks,
-		board:    deps.Board,
-		clients:  deps.Clients,
+		mode:       cfg.Mode,
+		identifier: parts.identifier,
+		signer:     parts.signer,
+		captcha:    parts.captcha,
+		bans:       parts.browserBans,
+		registry:   deps.Registry,
+		networks:   deps.Networks,
+		board:      deps.Board,
+		clients:    deps.Clients,
 	}
 }
 
@@ -65,6 +65,24 @@ func newCaptchaGate(cfg Config, deps Deps) *captcha.Gate {
 		Clients:    deps.Clients,
 		Log:        deps.Log,
 	})
+}
+
+// identify returns who asks to sign in, like Identifier.identifyForSignIn.
+// An anonymous visitor whom a private board has shut out gets their identity back by sending the room code.
+func (n *Newcomers) identify(r *http.Request) (Identity, error) {
+	who, err := n.identifier.identifyForSignIn(r)
+	if err != nil || who.User != "" || !n.hasRoomCode(r) {
+		return who, err
+	}
+	earlier, err := n.identifier.byCredentials(r)
+	if err != nil || !earlier.Anonymous {
+		return who, nil
+	}
+	earlier.gaveRoomCode = true
+	if n.identifier.isShutOut(earlier) { // a guest list shuts them out even with the code
+		return who, nil
+	}
+	return earlier, nil
 }
 
 // admit checks a newcomer, and returns their identity. Their wait begins now.
@@ -96,7 +114,7 @@ func (n *Newcomers) check(r *http.Request) error {
 
 // checkListAndBans refuses a new identity while the board has a guest list, or if a banned user has used the browser.
 func (n *Newcomers) checkListAndBans(r *http.Request) error {
-	if n.access().HasGuestList() {
+	if n.identifier.Access().HasGuestList() {
 		return problem.New(problem.Auth, "new players need an invite from the host")
 	}
 	return n.bans.check(r)
@@ -115,17 +133,25 @@ func (n *Newcomers) checkNetwork(r *http.Request) error {
 }
 
 func (n *Newcomers) checkRoomCode(r *http.Request) error {
-	code := n.RoomCode()
-	given := typedCode(r.Header.Get(roomHeader))
-	if code != "" && !hmac.Equal([]byte(given), []byte(code)) {
+	if n.RoomCode() != "" && !n.hasRoomCode(r) {
 		return problem.New(problem.Room, "")
 	}
 	return nil
 }
 
+// hasRoomCode reports whether the board has a room code, and the request carries it.
+func (n *Newcomers) hasRoomCode(r *http.Request) bool {
+	code := n.RoomCode()
+	given := typedCode(r.Header.Get(roomHeader))
+	return code != "" && hmac.Equal([]byte(given), []byte(code))
+}
+
 // RoomCode returns the eight letters that newcomers need, or "" if they need none.
 func (n *Newcomers) RoomCode() string {
 	seed := n.registry.Room.Seed()
+	if seed == "" && n.identifier.AccessWith(false).NeedsRoomCode() {
+		seed = n.registry.Room.SpareSeed()
+	}
 	if seed == "" || !n.mode.HasNewcomers() {
 		return ""
 	}

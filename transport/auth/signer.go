@@ -17,6 +17,7 @@ import (
 const (
 	tokenDomain  = "placed session token v1\n"
 	linkDomain   = "placed invite v1\n"
+	passDomain   = "placed projector pass v1\n"
 	deriveDomain = "placed derived v1\n"
 )
 
@@ -50,6 +51,7 @@ const (
 	flagEntry     // extra is the ID of the user's entry
 	flagArrival   // extra is the time of arrival in Unix milliseconds, and then the newcomer's wait in seconds
 	flagByAddress // Identity.byAddress
+	flagRoomCode  // Identity.gaveRoomCode
 )
 
 // waitBits is how many of the lowest bits of extra hold the newcomer's wait.
@@ -111,6 +113,9 @@ func (s *Signer) Seal(who Identity) string {
 	if who.byAddress {
 		payload[flagsOffset] |= flagByAddress
 	}
+	if who.gaveRoomCode {
+		payload[flagsOffset] |= flagRoomCode
+	}
 	binary.BigEndian.PutUint64(payload[expiryOffset:], uint64(who.Expires.Unix()))
 	switch {
 	case who.hasEntry():
@@ -154,6 +159,7 @@ func (s *Signer) open(token string, now time.Time) (Identity, error) {
 	extra := payload[extraOffset:userOffset]
 	who := Identity{User: user, Anonymous: flags&flagAnonymous != 0, Expires: time.Unix(expires, 0)}
 	who.byAddress = flags&flagByAddress != 0
+	who.gaveRoomCode = flags&flagRoomCode != 0
 	switch {
 	case flags&flagEntry != 0:
 		who.entryID = hex.EncodeToString(extra)

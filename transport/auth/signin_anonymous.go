@@ -39,7 +39,7 @@ func newAnonymousSignIn(cfg Config, deps Deps, parts *shared) *AnonymousSignIn {
 
 // postAnonymous answers POST /api/v1/anonymous. Somebody who is signed in stays who they are, with a fresh token.
 func (s *AnonymousSignIn) postAnonymous(w http.ResponseWriter, r *http.Request) error {
-	who, err := s.identifier.identifyForSignIn(r)
+	who, err := s.newcomers.identify(r)
 	if err != nil {
 		return err
 	}
@@ -92,6 +92,7 @@ func (s *AnonymousSignIn) newIdentity(r *http.Request, current Identity) (Identi
 	s.metrics.signIns[signInAnonymous].Inc()
 	s.registry.Directory.NoteNewUser(who.User)
 	who.Anonymous = true
+	who.gaveRoomCode = s.newcomers.hasRoomCode(r)
 	return who, nil
 }
 

@@ -191,7 +191,8 @@ type ownLink struct {
 	User        board.UserID `json:"user"`
 	DisplayName board.Name   `json:"display_name,omitempty"`
 	Anonymous   bool         `json:"anonymous"`
-	Link        string       `json:"link"` // "" unless the caller owns their name by more than an address
+	Link        string       `json:"link"`                 // "" unless the caller owns their name by more than an address
+	NameStays   bool         `json:"name_stays,omitempty"` // an erasure would only hide the caller's name
 }
 
 // postLink answers POST /api/v1/link with the caller's personal link. It is a POST so that nothing caches it.
@@ -201,6 +202,7 @@ func (s *LinkSignIn) postLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	answer := ownLink{User: who.Name.Short(), DisplayName: who.Name.Long(), Anonymous: who.Anonymous}
+	answer.NameStays = who.User != "" && s.registry.Erasures.KeepsName(who.User)
 	if who.hasEntry() && !who.byAddress {
 		answer.Link = s.URL(who.entryID)
 	}

@@ -57,7 +57,7 @@ type Board interface {
 type Deps struct {
 	Groups   Groups
 	Board    Board
-	Clients  *limit.Clients
+	Meter    *limit.Meter
 	Settings func() board.SettingsRecord
 	Memory   memlimit.Limit // while it is short, only the first page is computed
 	Timeout  time.Duration  // how long a request waits for its answer
@@ -77,7 +77,7 @@ type pageKey struct {
 
 // New returns an API.
 func New(deps Deps) *API {
-	cacheConfig := slowcache.Config{QueueMax: queueMax, Timeout: deps.Timeout, Clients: deps.Clients}
+	cacheConfig := slowcache.Config{QueueMax: queueMax, Timeout: deps.Timeout, Meter: deps.Meter}
 	return &API{deps: deps, pages: slowcache.New[pageKey](cacheConfig)}
 }
 

@@ -24,13 +24,6 @@ type myGroups struct {
 
 // getMine answers GET /api/v1/me/group.
 func (a *API) getMine(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
-	if err := a.deps.Clients.TakeCost(r, changeCost); err != nil {
-		return err
-	}
-	return a.writeMine(w, r, who)
-}
-
-func (a *API) writeMine(w http.ResponseWriter, r *http.Request, who auth.Identity) error {
 	mayEdit := func(g *board.Group) bool { return slices.Contains(g.Editors, who.User) }
 	editing, err := a.deps.Groups.List(r.Context(), mayEdit)
 	naming.Each(editing, func(g *board.GroupSummary) { g.NamedBy = "" }) // only the staff sees authors
@@ -70,7 +63,7 @@ func (a *API) putFollowing(w http.ResponseWriter, r *http.Request, who auth.Iden
 	if err != nil {
 		return err
 	}
-	return a.writeMine(w, r, who)
+	return a.getMine(w, r, who)
 }
 
 // postReservation answers POST /api/v1/groups/{group}/reservations.

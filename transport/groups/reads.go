@@ -20,7 +20,7 @@ import (
 const (
 	cacheGroup    = "public, max-age=1"
 	cacheActivity = "public, max-age=5"
-	cachePicture  = "public, max-age=600"
+	cachePicture  = "public, max-age=600, s-maxage=60"
 )
 
 // encodedMax is how many encoded groups a node keeps, at up to 12 KB each. The least recently used is evicted.

@@ -17,7 +17,6 @@ import (
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/internal/pagetoken"
 	"github.com/placed-board/placed/transport/internal/params"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -26,8 +25,6 @@ const (
 	pageSizeDefault = 50
 	// pageSizeMax bounds the placements of a page, because each is a read of the store. A larger limit gets 400.
 	pageSizeMax = 100
-	// Cost is how many requests a page counts as, for the rate limit of an address.
-	Cost = 10
 )
 
 // Source reads the histories of tiles and users.
@@ -54,7 +51,6 @@ type Names interface {
 type Deps struct {
 	Source   Source
 	Names    Names
-	Clients  *limit.Clients
 	Epoch    func() uint64
 	Settings func() board.SettingsRecord
 	Timeout  time.Duration // how long a request waits for its answer
@@ -117,9 +113,6 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, subject string, 
 	// On the public routes, CallerOf returns nobody. So even a moderator sees hidden placements only on staff routes.
 	forStaff := route.CallerOf(r).Has(route.Moderator)
 	query.WithHidden = forStaff
-	if err := a.deps.Clients.TakeCost(r, Cost); err != nil {
-		return err
-	}
 
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()

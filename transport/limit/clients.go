@@ -27,6 +27,7 @@ type Config struct {
 	SignInsPerHour        int
 	SessionsMax           int
 	DirectWatchersMax     int
+	DownloadBytesMax      int // of the bodies that are being sent; see downloads.go
 }
 
 // Clients tracks what each client address has used. It is safe for concurrent use.
@@ -45,6 +46,7 @@ type Clients struct {
 	reads     *clientTable // keyed by address: seconds and chunks
 	caches    *clientTable // keyed by a trusted proxy's address: seconds
 	direct    directWatchers
+	downloads downloads
 
 	openRequests *clientTable // keyed by address: HTTP/2 requests, counted like connections
 
@@ -83,6 +85,7 @@ func NewClients(
 		failures:   newClientTable(addressesMax, time.Minute),
 		reads:      newClientTable(addressesMax, readsWindow),
 		caches:     newClientTable(addressesMax, cacheWindow),
+		downloads:  downloads{bodies: map[*byte]*heldBody{}, bodiesOf: map[netip.Prefix]int{}},
 
 		openRequests: newClientTable(addressesMax, time.Second),
 	}
@@ -131,7 +134,7 @@ func (l *Clients) connect(addr netip.Addr, now time.Time) (*client, usage) {
 
 // TakeRequest counts a request against the limit of its address.
 func (l *Clients) TakeRequest(w http.ResponseWriter, r *http.Request) error {
-	return l.take(w, r, func(client *Conn) (time.Duration, bool) { return l.takeRequests(client.Addr, time.Now(), 1) })
+	return l.take(w, r, func(client *Conn) (time.Duration, bool) { return l.takeRequest(client.Addr, time.Now()) })
 }
 
 // take checks the connections of a request's address, and then takes a token from one of its buckets.
@@ -145,19 +148,6 @@ func (l *Clients) take(w http.ResponseWriter, r *http.Request, token func(*Conn)
 		return problem.New(problem.Connections, "")
 	}
 	if wait, ok := token(client); !ok {
-		return problem.Rate(wait)
-	}
-	return nil
-}
-
-// TakeCost counts an expensive request against the limit of its address. TakeRequest has already counted one.
-// No request costs more than a second's worth of tokens, which is all that an address can have.
-func (l *Clients) TakeCost(r *http.Request, cost int) error {
-	client := l.Of(r)
-	if client.Unlimited {
-		return nil
-	}
-	if wait, ok := l.takeRequests(client.Addr, time.Now(), min(cost, l.requestsPerSecond())-1); !ok {
 		return problem.Rate(wait)
 	}
 	return nil
@@ -189,10 +179,10 @@ func roundUp(wait time.Duration) time.Duration {
 	return (wait + unit - 1) / unit * unit
 }
 
-// takeRequests takes cost tokens from an address.
-func (l *Clients) takeRequests(addr netip.Addr, now time.Time, cost int) (time.Duration, bool) {
+// takeRequest takes a token from an address.
+func (l *Clients) takeRequest(addr netip.Addr, now time.Time) (time.Duration, bool) {
 	perSecond := l.requestsPerSecond()
-	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, cost, perSecond)
+	wait, ok := l.addresses.take(prefixOf(addr, addressBits4, addressBits6), now, 1, perSecond)
 	if !ok {
 		l.refusalLog.record(Requests, perSecond, addr)
 	}

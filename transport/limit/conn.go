@@ -62,16 +62,16 @@ type Conn struct {
 	clients   *Clients
 	entry     atomic.Pointer[client] // nil when it is not counted
 	Addr      netip.Addr
-	Unlimited bool
-	overLimit bool // above ConnectionsPerAddress when it came
 	closed    atomic.Bool
 	watcher   atomic.Bool // it is counted among the connections of direct watchers
+	Unlimited bool
+	overLimit bool // above ConnectionsPerAddress when it came
 
 	// For a request from a proxy, Resolve creates a stand-in Conn with the client's address and these fields.
-	proxy     *Conn  // the proxy's connection; nil for all others
 	trusted   bool   // the proxy is in Config.TrustedProxies
-	forwarded string // how X-Forwarded-For was used, such as forwardedClaimed
 	HTTPS     bool   // the client reached the proxy over TLS
+	proxy     *Conn  // the proxy's connection; nil for all others
+	forwarded string // how X-Forwarded-For was used, such as forwardedClaimed
 }
 
 // Close closes the connection and stops counting it. It may be called more than once.

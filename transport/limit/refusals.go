@@ -18,6 +18,7 @@ import (
 const (
 	Connections    = "connections_per_address"
 	Requests       = "requests_per_second"
+	Work           = "work_per_address"
 	SignIns        = "sign_ins_per_hour"
 	Players        = "players_per_address"
 	Messages       = "messages_per_second"
@@ -25,6 +26,7 @@ const (
 	DirectWatchers = "direct_watchers_max"
 	Streams        = "event_streams_max"
 	AddressStreams = "event_streams_per_address"
+	Downloads      = "download_memory"
 	Placements     = "placements_waiting"
 	OtherRequests  = "processors" // the Gate has refused something other than a placement
 	Files          = "open_files" // of the operating system
@@ -40,6 +42,8 @@ var limitAdvice = map[string]string{
 		"To allow more: placed ctl settings set --connections-per-address NUMBER",
 	Requests: "people are turned away: too many requests from one address. " +
 		"To allow more: placed ctl settings set --requests-per-second NUMBER",
+	Work: "costly requests are turned away: one address asks for too many histories, past boards or pictures. " +
+		"To allow more: placed ctl settings set --requests-per-second NUMBER, with a number above 1000",
 	SignIns: "new guests are turned away: too many from one address or network. " +
 		"To allow more: placed ctl settings set --sign-ins-per-hour NUMBER",
 	Players: PlayersAdvice,
@@ -53,6 +57,8 @@ var limitAdvice = map[string]string{
 		"To allow more, start placed with a higher --event-streams-max",
 	AddressStreams: "programs are turned away: too many event streams from one address. " +
 		"To allow more, start placed with a higher --event-streams-per-address",
+	Downloads: "slow downloads are cut off: they hold too much memory. " +
+		"To allow more, start placed with a higher --memory-limit, or put a cache in front of it (docs/cache)",
 	Placements: "placements are refused: they come faster than this node can save them. " +
 		"Lengthen the cooldown, or give the node more cores or a faster store",
 	OtherRequests: "people are turned away: this node is overloaded. " +

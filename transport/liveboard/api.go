@@ -65,6 +65,7 @@ type Deps struct {
 	Tiles    Tiles
 	Names    naming.Directory
 	Clients  *limit.Clients
+	Meter    *limit.Meter
 	Metrics  *counters.Set
 	Settings func() board.SettingsRecord
 	// GroupOfTile returns the group that gets the credit for a tile, or nil if there is none.
@@ -112,7 +113,7 @@ func New(deps Deps) *API {
 			QueueMax: areaQueueMax,
 			BytesMax: int(deps.Memory.ResponseCacheBytes()),
 			Timeout:  deps.Timeout,
-			Clients:  deps.Clients,
+			Meter:    deps.Meter,
 		}),
 		answers: deps.Metrics.Vec("placed_snapshot_requests_total",
 			"Answers to requests for the board, by state of the cache.",

@@ -38,9 +38,12 @@ func (a *API) GetBoard(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// plainBoard returns the newest uncompressed board, or a recent one if the feed is too busy.
-// It fails while the board is loading.
+// plainBoard returns the newest uncompressed board, or a recent one if the feed is too busy or slow downloads hold
+// much memory. It fails while the board is loading.
 func (a *API) plainBoard() (*plainRendition, error) {
+	if recent, ok := a.plain.recent(); ok && recent.age() < a.deps.Clients.ReuseTime(len(recent.body)) {
+		return recent, nil
+	}
 	second := a.openSecond()
 	body, tick := a.deps.Feed.BoardBody()
 	if body == nil {

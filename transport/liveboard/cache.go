@@ -39,6 +39,9 @@ func (p *plainRendition) holds(body []byte) bool {
 	return len(body) == len(p.body) && &body[0] == &p.body[0]
 }
 
+// age returns the time since p was last known to be current.
+func (p *plainRendition) age() time.Duration { return time.Since(time.UnixMilli(p.currentAtMs.Load())) }
+
 // plainCache keeps the newest uncompressed board. It takes a lock only when the board has changed.
 type plainCache struct {
 	salt   string // begins each ETag
@@ -77,8 +80,7 @@ func (c *plainCache) recent() (newest *plainRendition, ok bool) {
 	if newest == nil {
 		return nil, false
 	}
-	age := time.Since(time.UnixMilli(newest.currentAtMs.Load()))
-	return newest, age <= boardAgeMax
+	return newest, newest.age() <= boardAgeMax
 }
 
 // version says which state of the board a rendition shows.

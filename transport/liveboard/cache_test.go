@@ -2,6 +2,7 @@ package liveboard
 
 import (
 	"bytes"
+	"log/slog"
 	"net/http/httptest"
 	"reflect"
 	"testing"
@@ -12,12 +13,14 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
 func newAPI(deps Deps) *API {
 	deps.Metrics = &counters.Set{Registry: prometheus.NewRegistry()}
+	deps.Clients = limit.NewClients(limit.Config{}, nil, nil, slog.New(slog.DiscardHandler), deps.Metrics)
 	return New(deps)
 }
 

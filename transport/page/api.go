@@ -19,6 +19,7 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/internal/slowcache"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // Deps are the dependencies of an API.
@@ -28,6 +29,7 @@ type Deps struct {
 	Cookies      *auth.Cookies
 	Captcha      *captcha.Gate
 	Attachments  *attachment.Store
+	Meter        *limit.Meter
 	FileRequests prometheus.Counter // counts the requests that GetFile answers
 
 	Settings func() board.SettingsRecord

@@ -65,7 +65,7 @@ func (a *API) GetAttachment(w http.ResponseWriter, r *http.Request) error {
 	}
 	content := response.Content(attachmentTypes[kind])
 	content.ETag = id
-	cacheControl := respond.CacheForever
+	cacheControl := respond.CacheUntilRemoved
 	if isSecret {
 		cacheControl = httpjson.CacheNone
 	}

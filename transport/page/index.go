@@ -74,22 +74,33 @@ func (a *API) mayShareIndex(r *http.Request) bool {
 }
 
 // indexFor returns the index with the event's title and icon, and with the preview of the link that r follows.
+// Each new link costs a compression. So an address that has used up its budget gets an index without a preview.
 func (a *API) indexFor(r *http.Request, poll bool) *file {
 	head, rest, hasHead := bytes.Cut(a.bundle.index.body, []byte(headEnd))
 	if !hasHead {
 		return a.bundle.index
 	}
 	settings := a.deps.Settings().Settings
-	tags := a.deps.PreviewTags(r, &settings)
+	var neededTags string
 	if poll {
-		tags += pollTag
+		neededTags = pollTag
 	}
-	key := indexKey{tags: tags, version: settings.Version}
+	key := indexKey{tags: a.deps.PreviewTags(r, &settings) + neededTags, version: settings.Version}
 	if cached, ok := a.indexes.Get(key); ok {
 		return cached
 	}
+	payer := a.deps.Meter.PayerOf(r)
+	if payer.Admit() != nil {
+		key.tags = neededTags
+		if cached, ok := a.indexes.Get(key); ok {
+			return cached
+		}
+	}
+	endWork := payer.Begin()
+	defer endWork()
 	head = withEvent(head, settings.Title, settings.LogoID)
-	index := newFile(indexName, slices.Concat(head, []byte(tags+headEnd), rest))
+	index := newFile(indexName, slices.Concat(head, []byte(key.tags+headEnd), rest))
+	index.gzipped() // now, so that the address pays for it
 	a.indexes.Add(key, index)
 	return index
 }

@@ -14,7 +14,7 @@ const encodedHash = "%23"
 
 // knownFragment matches an encoded # before a spot, such as "70,30", or before a field that the page knows.
 // Any other %23 in a query belongs to a value.
-var knownFragment = regexp.MustCompile(`%23(\d+(,|%2[Cc])\d|(invite|room|template|join|code|x|y)(=|%3[Dd]))`)
+var knownFragment = regexp.MustCompile(`%23(\d+(,|%2[Cc])\d|(invite|room|pass|template|join|code|x|y)(=|%3[Dd]))`)
 
 // decodeSeparators repairs a fragment that an app has encoded as a whole.
 // It leaves all other escapes, so the result is a valid URL.

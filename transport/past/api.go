@@ -54,7 +54,7 @@ type Events interface {
 type Deps struct {
 	Source   Source
 	Events   Events
-	Clients  *limit.Clients
+	Meter    *limit.Meter
 	Epoch    func() uint64
 	Settings func() board.SettingsRecord
 
@@ -62,8 +62,11 @@ type Deps struct {
 	Timeout time.Duration  // how long a request waits for its answer
 }
 
-// queueMax is how many past boards may wait while one is computed. Further requests get "busy".
-const queueMax = 32
+// How many past boards and heat maps may wait while one is computed; see slowcache.Config.QueueMax.
+const (
+	queueMax     = 32
+	heatQueueMax = 2
+)
 
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
@@ -103,18 +106,18 @@ func New(deps Deps) *API {
 			QueueMax: queueMax,
 			BytesMax: bytesMax,
 			Timeout:  deps.Timeout,
-			Clients:  deps.Clients,
+			Meter:    deps.Meter,
 		}),
 		times: slowcache.New[timesKey](slowcache.Config{
 			QueueMax: timesKeys,
 			Timeout:  deps.Timeout,
-			Clients:  deps.Clients,
+			Meter:    deps.Meter,
 		}),
 		heatMaps: slowcache.New[heatKey](slowcache.Config{
-			QueueMax: 0, // no heat map waits for another one
+			QueueMax: heatQueueMax,
 			BytesMax: bytesMax,
 			Timeout:  deps.Timeout,
-			Clients:  deps.Clients,
+			Meter:    deps.Meter,
 		}),
 	}
 }

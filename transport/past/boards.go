@@ -47,9 +47,6 @@ func (a *API) serveBoard(w http.ResponseWriter, r *http.Request, format pastboar
 	if err != nil {
 		return err
 	}
-	if err := a.deps.Clients.TakeCost(r, slowcache.Cost); err != nil {
-		return err
-	}
 
 	gunzip := format.Gzipped() && !respond.AcceptsGzip(r)
 	info, isStored := a.stored.Find(key, rule)

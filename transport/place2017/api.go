@@ -154,7 +154,10 @@ func (api *API) Routes() []route.Route {
 		{Method: "GET", Path: "/api/place/board-bitmap", Role: route.Anyone, Handle: route.Plain(api.getBitmap)},
 		{Method: "POST", Path: "/api/place/draw.json", Role: route.Anyone, Handle: route.Plain(api.postDraw)},
 		{Method: "GET", Path: "/api/place/time.json", Role: route.Anyone, Handle: route.Plain(api.getTime)},
-		{Method: "GET", Path: "/api/place/pixel.json", Role: route.Anyone, Handle: route.Plain(api.getPixel)},
+		{
+			Method: "GET", Path: "/api/place/pixel.json", Role: route.Anyone,
+			Costly: true, Handle: route.Plain(api.getPixel),
+		},
 		{Method: "POST", Path: "/api/place/drawrect.json", Role: route.Stranger, Handle: route.Plain(api.postDrawRect)},
 		{Method: "GET", Path: "/api/me.json", Role: route.Anyone, Handle: route.Plain(api.getMe)},
 		{Method: "GET", Path: "/place", Role: route.Anyone, Handle: route.Plain(api.getPlace)},

@@ -32,10 +32,13 @@ func (a *API) openSession(w http.ResponseWriter, r *http.Request, who auth.Ident
 
 // sessionUser returns what a session needs to know about its user.
 func (a *API) sessionUser(r *http.Request, who auth.Identity) ws.User {
-	if who.User == "" {
+	if !who.MayWatch() {
 		return ws.User{}
 	}
 	player := a.deps.Auth.Player(r, who)
+	if who.User == "" {
+		return ws.User{SignedOut: player.SignedOut} // a projector
+	}
 	user := ws.User{ID: who.User, Name: who.Name, SignedOut: player.SignedOut, Player: player}
 	if a.deps.Auth.Mode() == auth.Proxy {
 		user.MaxAge = a.deps.AuthRecheck

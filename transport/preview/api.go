@@ -35,7 +35,7 @@ type Groups interface {
 type Deps struct {
 	Board    Board
 	Groups   Groups
-	Clients  *limit.Clients
+	Meter    *limit.Meter
 	Settings func() board.SettingsRecord
 	// Artwork reads the picture of a group's template.
 	Artwork func(context.Context, board.GroupID, board.Template) (artwork.Artwork, error)
@@ -63,7 +63,7 @@ type API struct {
 
 // New returns an API.
 func New(deps Deps) *API {
-	cacheConfig := slowcache.Config{QueueMax: queueMax, Timeout: deps.Timeout, Clients: deps.Clients}
+	cacheConfig := slowcache.Config{QueueMax: queueMax, Timeout: deps.Timeout, Meter: deps.Meter}
 	return &API{deps: deps, pictures: slowcache.New[string](cacheConfig)}
 }
 

@@ -12,13 +12,11 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -44,7 +42,6 @@ type Deps struct {
 	Source   Source // nil if the node has no rankings
 	Names    naming.Directory
 	Groups   Groups
-	Clients  *limit.Clients
 	Settings func() board.SettingsRecord
 	Timeout  time.Duration // how long a request waits for its answer
 }
@@ -131,11 +128,6 @@ func (a *API) GetOwnRanks(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err := a.checkRankingsOn(); err != nil {
 		return err
-	}
-	if withTiles { // listing the caller's tiles costs as much as a page of a history
-		if err := a.deps.Clients.TakeCost(r, histories.Cost); err != nil {
-			return err
-		}
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), a.deps.Timeout)
 	defer cancel()

@@ -19,7 +19,10 @@ type Route struct {
 	// Timeout replaces Mount.Timeout, for a route that may take longer. It has no effect on a mount without a timeout.
 	Timeout time.Duration
 	CatchUp CatchUp // most routes leave it out
-	Handle  Handler
+	// Costly is for a public route that reads the store or computes for each request. Mount.Meter limits it.
+	// A route that answers from a slowcache leaves it out, because that cache charges only for what it computes.
+	Costly bool
+	Handle Handler
 }
 
 // CatchUp says whether a node reads the changes of other nodes before it serves a route to the staff.
@@ -64,7 +67,9 @@ type Mount struct {
 	// It runs before Identify, because a role may have changed too.
 	CatchUp func(r *http.Request) context.Context
 	// Refuse answers a request with an error of Identify. If it is nil, the Mux sends the problem.
-	Refuse  func(w http.ResponseWriter, r *http.Request, err error)
+	Refuse func(w http.ResponseWriter, r *http.Request, err error)
+	// Meter wraps the handler of a Costly route.
+	Meter   func(Handler) Handler
 	Timeout time.Duration // ends the context of a request; 0: never
 }
 
@@ -81,7 +86,7 @@ func NewMux(problems *problem.Writer) *Mux {
 }
 
 // Add serves routes at a mount. It panics if a route has no role, or needs one that nobody can have at that mount.
-// It also panics if a route must catch up, and the mount cannot.
+// It also panics if a route must catch up, or be metered, and the mount cannot do that.
 func (m *Mux) Add(at Mount, routes ...Route) {
 	for _, route := range routes {
 		route.Path = at.Prefix + route.Path
@@ -90,6 +95,9 @@ func (m *Mux) Add(at Mount, routes ...Route) {
 		}
 		if route.CatchesUp() && at.CatchUp == nil {
 			panic(fmt.Sprintf("route: %s would miss changes on other nodes: give its mount CatchUp", route.Pattern()))
+		}
+		if route.Costly {
+			route.Handle = at.Meter(route.Handle)
 		}
 		m.Routes = append(m.Routes, route)
 		m.HandleFunc(route.Pattern(), func(w http.ResponseWriter, r *http.Request) {

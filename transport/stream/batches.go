@@ -3,6 +3,7 @@ package stream
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // Bounds of reading the journal.
@@ -56,6 +58,14 @@ func (b *batch) writeDelay() time.Duration {
 	return time.Until(b.doneAt.Add(time.Duration((b.writers.Add(1)-1)%writeSlots) * writeGap))
 }
 
+// batchKey says which listeners can share a batch.
+type batchKey struct {
+	row    uint64
+	inPast bool
+	// filter is zero for a live batch. A batch of the past has few listeners, so it holds only what they want.
+	filter filter
+}
+
 // batches reads the journal once for all listeners that want the same row.
 type batches struct {
 	deps Deps
@@ -63,21 +73,33 @@ type batches struct {
 	past chan struct{}   // capacity 1: held while a batch of the past is read
 
 	mu     sync.Mutex // guards the fields below
-	byRow  map[uint64]*batch
+	byKey  map[batchKey]*batch
 	newest uint64 // the highest known end of the journal
 }
 
-// from returns the batch that starts at a row. It may not be done yet.
-func (bs *batches) from(row uint64) *batch {
+// from returns the batch that starts at a row. It may not be done yet, and may have more events than wanted.
+// The payer pays if a batch of the past has to be read.
+func (bs *batches) from(row uint64, wanted filter, payer limit.Payer) *batch {
+	key := batchKey{row: row, inPast: bs.inPast(row)}
+	if key.inPast {
+		key.filter = wanted
+	}
 	bs.mu.Lock()
 	defer bs.mu.Unlock()
-	b := bs.byRow[row]
+	b := bs.byKey[key]
 	if b == nil {
 		b = &batch{done: make(chan struct{}), next: row}
-		bs.byRow[row] = b
-		go bs.fill(b, row, row+liveRows < bs.newest)
+		bs.byKey[key] = b
+		go bs.fill(b, key, payer)
 	}
 	return b
+}
+
+// inPast reports whether a row lies more than liveRows behind the end of the journal.
+func (bs *batches) inPast(row uint64) bool {
+	bs.mu.Lock()
+	defer bs.mu.Unlock()
+	return row+liveRows < bs.newest
 }
 
 // reached records that the journal has all rows before end.
@@ -88,10 +110,10 @@ func (bs *batches) reached(end uint64) {
 }
 
 // fill waits for the first row of a batch, and completes the batch.
-func (bs *batches) fill(b *batch, row uint64, inPast bool) {
+func (bs *batches) fill(b *batch, key batchKey, payer limit.Payer) {
 	for range polls {
-		b.err = worker.Catch(func() error { return bs.read(b, inPast) })
-		if b.next > row || !worker.Sleep(bs.ctx, pollEvery) {
+		b.err = worker.Catch(func() error { return bs.read(b, key, payer) })
+		if b.next > key.row || !worker.Sleep(bs.ctx, pollEvery) {
 			break
 		}
 	}
@@ -99,9 +121,9 @@ func (bs *batches) fill(b *batch, row uint64, inPast bool) {
 	forget := func() {
 		bs.mu.Lock()
 		defer bs.mu.Unlock()
-		delete(bs.byRow, row)
+		delete(bs.byKey, key)
 	}
-	if b.next == row || inPast {
+	if b.next == key.row || key.inPast {
 		forget()
 	} else {
 		time.AfterFunc(batchKept, forget)
@@ -111,10 +133,12 @@ func (bs *batches) fill(b *batch, row uint64, inPast bool) {
 }
 
 // read reads and encodes the rows from b.next on. After an error, b is unchanged.
-func (bs *batches) read(b *batch, inPast bool) error {
-	if inPast {
+func (bs *batches) read(b *batch, key batchKey, payer limit.Payer) error {
+	if key.inPast {
 		bs.past <- struct{}{}
 		defer func() { <-bs.past }()
+		endWork := payer.Begin()
+		defer endWork()
 	}
 	ctx, cancel := context.WithTimeout(bs.ctx, readTimeout)
 	defer cancel()
@@ -122,10 +146,17 @@ func (bs *batches) read(b *batch, inPast bool) error {
 	if err != nil || len(rows) == 0 {
 		return err
 	}
+	var painter board.UserID
+	if key.filter.user != "" {
+		painter, err = bs.deps.Names.UserCalled(ctx, key.filter.user)
+		if err != nil {
+			return err
+		}
+	}
 	var events []event
 	for n, row := range rows {
 		for i := range row {
-			if !row[i].Hidden {
+			if !row[i].Hidden && key.filter.mayMatch(&row[i], painter) {
 				events = append(events, event{after: position{b.next + uint64(n), i + 1}, item: row[i]})
 			}
 		}
@@ -136,6 +167,7 @@ func (bs *batches) read(b *batch, inPast bool) error {
 	if err != nil {
 		return err
 	}
+	events = slices.DeleteFunc(events, func(e event) bool { return !key.filter.matches(&e.item) })
 	for i := range events {
 		e := &events[i]
 		data, _ := json.Marshal(&e.item) // strings and numbers only

@@ -11,6 +11,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/transport/internal/naming"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // Bounds of one stream.
@@ -35,8 +37,9 @@ type listener struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
 	epoch   uint64
-	at      position // everything before it was sent, or did not match
-	firefox bool     // the listener is Firefox's EventSource
+	payer   limit.Payer // pays for reading the past
+	at      position    // everything before it was sent, or did not match
+	firefox bool        // the listener is Firefox's EventSource
 }
 
 // run sends events until the stream ends, and returns why it has ended.
@@ -55,13 +58,20 @@ func (l *listener) run(ctx context.Context, journal *batches) (reason string) {
 	defer heartbeat.Stop()
 	var failingSince time.Time
 	err := l.sendPosition(ctx)
-	for b := journal.from(l.at.row); err == nil; {
+	var b *batch
+	var done <-chan struct{} // of b; nil during a pause
+	pause := time.NewTimer(0)
+	defer pause.Stop()
+	for err == nil {
 		select {
 		case <-ctx.Done():
 			return endedLeft
 		case <-heartbeat.C:
 			err = l.sendPosition(ctx)
-		case <-b.done:
+		case <-pause.C:
+			b = journal.from(l.at.row, l.filter(), l.payer)
+			done = b.done
+		case <-done:
 			switch {
 			case b.err == nil:
 				failingSince = time.Time{}
@@ -73,13 +83,23 @@ func (l *listener) run(ctx context.Context, journal *batches) (reason string) {
 				_ = l.send(ctx, []byte(comment))
 				return endedStore
 			}
-			b = journal.from(l.at.row)
+			done = nil
+			pause.Reset(l.pauseBeforeBatch(journal))
 		}
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return endedSlow
 	}
 	return endedLeft
+}
+
+// pauseBeforeBatch slows down a listener in the past whose address has used much of its budget.
+// The live batches are free, because all listeners share them.
+func (l *listener) pauseBeforeBatch(journal *batches) time.Duration {
+	if !journal.inPast(l.at.row) {
+		return 0
+	}
+	return l.payer.Pause()
 }
 
 // sendPosition sends an ID without data. EventSource remembers it, and reports no event.
@@ -110,8 +130,9 @@ func (l *listener) sendBatch(ctx context.Context, b *batch) error {
 	text := buffers.Get().(*[]byte)
 	defer buffers.Put(text)
 	*text = (*text)[:0]
+	wanted := l.filter()
 	for i := range b.events {
-		if e := &b.events[i]; (e.after.row > l.at.row || e.after.index > l.at.index) && l.wants(&e.item) {
+		if e := &b.events[i]; (e.after.row > l.at.row || e.after.index > l.at.index) && wanted.matches(&e.item) {
 			*text = append(*text, e.text...)
 		}
 	}
@@ -125,9 +146,36 @@ func (l *listener) sendBatch(ctx context.Context, b *batch) error {
 // buffers holds *[]byte, in which a listener collects a batch for a single write.
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
-func (r *Request) wants(item *board.HistoryItem) bool {
-	return (r.Rect == board.Rect{} || r.Rect.Contains(board.Point{X: item.X, Y: item.Y})) &&
-		(r.User == "" || r.User == board.Name(item.User) || r.User == item.DisplayName)
+// filter selects placements, as the fields of Request describe. The zero filter selects all.
+type filter struct {
+	rect board.Rect
+	user board.Name
+}
+
+func (r *Request) filter() filter { return filter{rect: r.Rect, user: r.User} }
+
+// covers reports whether a placement lies in the filter's area.
+func (f filter) covers(item *board.HistoryItem) bool {
+	return f.rect == board.Rect{} || f.rect.Contains(board.Point{X: item.X, Y: item.Y})
+}
+
+// mayMatch reports whether the filter may select a placement, which has its painter's ID and no name yet.
+// painter is the user who has the filter's name. Most of a search's time would otherwise go into looking up names.
+func (f filter) mayMatch(item *board.HistoryItem, painter board.UserID) bool {
+	switch {
+	case !f.covers(item):
+		return false
+	case f.user == "":
+		return true
+	case !naming.ByPlayer(item.Kind):
+		return f.user == board.ModeratorName
+	}
+	return item.User == painter || board.Name(item.User) == f.user // an ID may be its user's name
+}
+
+// matches reports whether the filter selects a placement, which has its painter's name already.
+func (f filter) matches(item *board.HistoryItem) bool {
+	return f.covers(item) && (f.user == "" || f.user == board.Name(item.User) || f.user == item.DisplayName)
 }
 
 // send writes with a new deadline, which replaces the server's limit for a whole response.

@@ -32,6 +32,13 @@ type Journal interface {
 	EventRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error)
 }
 
+// Names translates between the IDs of users and their names (package people).
+type Names interface {
+	naming.Directory
+	// UserCalled returns the user who has a name, or "" if nobody has it.
+	UserCalled(ctx context.Context, name board.Name) (board.UserID, error)
+}
+
 // Config holds the limits of a node. transport.Config describes and validates them.
 type Config struct {
 	StreamsMax, StreamsPerAddress int
@@ -41,8 +48,9 @@ type Config struct {
 type Deps struct {
 	Journal Journal
 	Epoch   func() uint64
-	Names   naming.Directory
+	Names   Names
 	Clients *limit.Clients
+	Meter   *limit.Meter
 	Metrics *counters.Set
 }
 
@@ -84,7 +92,7 @@ func New(cfg Config, deps Deps) *Server {
 		deps:      deps,
 		close:     cancel,
 		byAddress: map[netip.Prefix]int{},
-		batches:   batches{deps: deps, ctx: ctx, past: make(chan struct{}, 1), byRow: map[uint64]*batch{}},
+		batches:   batches{deps: deps, ctx: ctx, past: make(chan struct{}, 1), byKey: map[batchKey]*batch{}},
 		ended: deps.Metrics.Vec("placed_event_streams_ended_total", "Event streams that have ended, by reason.",
 			"reason", endedLeft, endedSlow, endedStore, endedStopping),
 	}
@@ -110,7 +118,8 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, request Request) 
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(s.batches.ctx, cancel)()
-	at, err := s.start(ctx, request.After)
+	payer := s.deps.Meter.PayerOf(r)
+	at, err := s.start(ctx, request.After, payer)
 	if err != nil {
 		return err
 	}
@@ -135,6 +144,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, request Request) 
 		defer context.AfterFunc(s.batches.ctx, func() { closeIfStalled(client.Conn, ended) })()
 	}
 	l := listener{Request: request, w: w, control: http.NewResponseController(w), epoch: s.deps.Epoch(), at: at}
+	l.payer = payer
 	l.firefox = isFirefoxEventSource(r)
 	reason := l.run(ctx, &s.batches)
 	if s.batches.ctx.Err() != nil {
@@ -183,7 +193,7 @@ func (s *Server) release(client *limit.Conn) {
 }
 
 // start returns the position in an event ID, or the end of the journal for "". The error is a problem.
-func (s *Server) start(ctx context.Context, id string) (at position, err error) {
+func (s *Server) start(ctx context.Context, id string, payer limit.Payer) (at position, err error) {
 	if id != "" {
 		at, err = parseID(id, s.deps.Epoch())
 		if err != nil {
@@ -196,9 +206,14 @@ func (s *Server) start(ctx context.Context, id string) (at position, err error) 
 	if err != nil || id == "" {
 		return position{row: end}, err
 	}
+	if s.batches.inPast(at.row) {
+		if err := payer.Admit(); err != nil {
+			return at, err
+		}
+	}
 	placements := 0
 	if at.row < end && at.index > 0 {
-		b := s.batches.from(at.row)
+		b := s.batches.from(at.row, filter{}, payer)
 		select {
 		case <-b.done:
 			placements, err = b.firstRow, b.err

@@ -30,18 +30,21 @@ type sender interface {
 // conn_linux.go writes to the raw descriptor. That is safe because only shut closes the socket, after it has set
 // connShut under mu. So no send can start, or still be running, when the descriptor is released.
 type conn struct {
-	nc        net.Conn
-	out       sender
-	metrics   *metrics
-	cfg       *Config
-	pinged    *pingedMessage
-	saturated func() bool // Deps.Saturated; nil if pings must never come later
+	nc       net.Conn
+	out      sender
+	client   *limit.Conn // whose downloads the large messages count as
+	metrics  *metrics
+	cfg      *Config
+	pinged   *pingedMessage
+	sessions sessionCounter // counts the node's sessions; nil if pings must never come later
 
 	earlyPingAtMs atomic.Int64 // Unix time from which the next message carries a ping; 0 once a ping awaits its answer
 
-	mu    sync.Mutex // guards the fields below
-	tail  []byte     // the unsent part of the last message taken
-	state connState
+	mu            sync.Mutex      // guards the fields below
+	tail          []byte          // the unsent part of the last message taken
+	download      *limit.Download // of that message, if it is large
+	state         connState
+	pingPostponed bool // see postponePingLocked
 
 	closeCode int       // for the metric; 0 until Close is called
 	closedAt  time.Time // when the close frame was sent
@@ -102,16 +105,31 @@ func (c *conn) tryLocked(b []byte) wire.WriteStatus {
 		c.failLocked()
 		return wire.WriteClosed
 	case n < len(b):
+		if c.tail == nil { // b is a new message
+			c.download = c.client.StartDownload(b, func() { go c.abort() }) // the caller may hold another conn's mu
+		}
 		c.tail = b[n:]
 		return wire.WriteKept
 	}
-	c.tail = nil
+	c.dropTailLocked()
 	return wire.WriteDone
+}
+
+func (c *conn) dropTailLocked() {
+	c.download.End()
+	c.tail, c.download = nil, nil
+}
+
+// abort ends a session whose unsent message holds memory that the node needs.
+func (c *conn) abort() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.failLocked()
 }
 
 // failLocked marks the socket as failed. The reading goroutine wakes up and closes it.
 func (c *conn) failLocked() {
-	c.tail = nil
+	c.dropTailLocked()
 	c.state = connShut
 	c.nc.SetReadDeadline(longAgo)
 }
@@ -201,7 +219,8 @@ func closeFrame(code int, reason string) []byte {
 // shut closes the socket immediately.
 func (c *conn) shut() {
 	c.mu.Lock()
-	c.state, c.tail = connShut, nil
+	c.dropTailLocked()
+	c.state = connShut
 	c.out.stop()
 	c.mu.Unlock()
 	c.nc.Close()
@@ -232,7 +251,7 @@ const (
 
 // newSender returns the fastest sender for the connection. That writes straight to the socket where possible.
 // For TLS, pipes and Windows, it uses a writing goroutine.
-func newSender(nc net.Conn, cfg *Config) sender {
+func newSender(nc net.Conn, client *limit.Conn, cfg *Config) sender {
 	socket := nc
 	if secure, ok := nc.(*tls.Conn); ok {
 		socket = secure.NetConn()
@@ -245,7 +264,7 @@ func newSender(nc net.Conn, cfg *Config) sender {
 			return s
 		}
 	}
-	return newQueueSender(nc, cfg.Linger)
+	return newQueueSender(nc, client, cfg.Linger)
 }
 
 // unwrap returns the connection that was accepted.

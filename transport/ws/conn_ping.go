@@ -9,17 +9,24 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
+// crowdSessions is the number of sessions above which a node postpones pings, because the pongs would take a large
+// part of its processor time.
+const crowdSessions = 3000
+
+// sessionCounter counts the sessions of a node.
+type sessionCounter interface{ Count() int }
+
 // sendWithPingLocked sends a message, and a ping in the same write if one is nearly due.
 // That saves a write and the reader's timeout.
 func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	now, atMs := time.Now(), c.earlyPingAtMs.Load()
-	saturated := c.saturated != nil && c.saturated()
-	if atMs != 0 && saturated && now.UnixMilli() < atMs+c.cfg.PingAfter.Milliseconds()/2 {
-		return c.sendInsteadOfPingLocked(now, m)
-	}
 	if atMs == 0 || now.UnixMilli() < atMs {
 		return c.sendLocked(m)
 	}
+	if !c.pingPostponed && c.sessions != nil && c.sessions.Count() > crowdSessions {
+		return c.postponePingLocked(now, atMs, m)
+	}
+	c.pingPostponed = false
 	status := c.sendLocked(c.pinged.of(m))
 	if status == wire.WriteDone || status == wire.WriteKept {
 		c.earlyPingAtMs.CompareAndSwap(atMs, 0) // a quick pong may have set the time of the next ping already
@@ -29,11 +36,13 @@ func (c *conn) sendWithPingLocked(m []byte) wire.WriteStatus {
 	return status
 }
 
-// sendInsteadOfPingLocked sends a message, and postpones the ping. A saturated node writes so rarely that most pings
-// would need a timeout and a write of their own. The ping still comes within twice PingAfter.
-func (c *conn) sendInsteadOfPingLocked(now time.Time, m []byte) wire.WriteStatus {
+// postponePingLocked sends a message without a ping, and moves the earliest time of the ping from atMs to half of
+// PingAfter later. The ping still comes within twice PingAfter.
+func (c *conn) postponePingLocked(now time.Time, atMs int64, m []byte) wire.WriteStatus {
 	status := c.sendLocked(m)
 	if status == wire.WriteDone {
+		c.pingPostponed = true
+		c.earlyPingAtMs.CompareAndSwap(atMs, atMs+c.cfg.PingAfter.Milliseconds()/2)
 		c.nc.SetReadDeadline(now.Add(c.cfg.PingAfter * 3 / 4))
 	}
 	return status

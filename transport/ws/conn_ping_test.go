@@ -2,6 +2,7 @@ package ws
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,5 +40,33 @@ func TestQuickPongIsNotForgotten(t *testing.T) {
 	})
 	if peer.pings != 3 {
 		t.Errorf("%d of 3 messages carried a ping, want all", peer.pings)
+	}
+}
+
+type sessionCount int
+
+func (n sessionCount) Count() int { return int(n) }
+
+// The pongs of 100,000 viewers cost processor time. But the sessions of a small node get their pings within PingAfter.
+func TestCrowdedNodePingsLessOften(t *testing.T) {
+	for sessions, want := range map[int][]time.Duration{crowdSessions: {24, 48, 72, 96, 120}, crowdSessions + 1: {40, 80, 120}} {
+		c, _ := connPair(t)
+		peer := &quickPeer{sender: c.out, conn: c}
+		c.out, c.sessions = peer, sessionCount(sessions)
+		c.cfg.PingAfter, c.cfg.DeadAfter = 30*time.Second, 75*time.Second
+		var pingedAt []time.Duration
+		synctest.Test(t, func(*testing.T) {
+			c.heardNow()
+			for began := time.Now(); time.Since(began) < 2*time.Minute; {
+				time.Sleep(8 * time.Second)
+				c.Send(wire.Prepare(&wire.Heartbeat{}))
+				if peer.pings > len(pingedAt) {
+					pingedAt = append(pingedAt, time.Since(began)/time.Second)
+				}
+			}
+		})
+		if !slices.Equal(pingedAt, want) {
+			t.Errorf("%d sessions: pings at seconds %d, want %d", sessions, pingedAt, want)
+		}
 	}
 }

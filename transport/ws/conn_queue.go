@@ -4,6 +4,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/placed-board/placed/transport/limit"
 )
 
 // queueMessages is how many messages a queueSender holds besides the one being written.
@@ -13,8 +15,10 @@ const queueMessages = 16
 // It serves connections without a raw socket: TLS, pipes and Windows.
 type queueSender struct {
 	nc     net.Conn
+	client *limit.Conn
+	abort  func() // makes the write in progress fail
 	linger time.Duration
-	next   chan []byte
+	next   chan queuedMessage
 
 	mu        sync.Mutex // guards the fields below
 	err       error      // of the write that failed
@@ -22,19 +26,24 @@ type queueSender struct {
 	finishing bool       // finish was called: close the write side once next is empty
 }
 
-func newQueueSender(nc net.Conn, linger time.Duration) *queueSender {
-	q := &queueSender{nc: nc, linger: linger, next: make(chan []byte, queueMessages)}
+type queuedMessage struct {
+	bytes    []byte
+	download *limit.Download
+}
+
+func newQueueSender(nc net.Conn, client *limit.Conn, linger time.Duration) *queueSender {
+	q := &queueSender{nc: nc, client: client, linger: linger, next: make(chan queuedMessage, queueMessages)}
+	q.abort = func() { nc.SetWriteDeadline(longAgo) }
 	go q.run()
 	return q
 }
 
 func (q *queueSender) run() {
-	for b := range q.next {
-		if _, err := q.nc.Write(b); err != nil {
-			q.mu.Lock()
-			q.err = err
-			q.mu.Unlock()
-			q.nc.SetReadDeadline(longAgo)
+	for m := range q.next {
+		_, err := q.nc.Write(m.bytes)
+		m.download.End()
+		if err != nil {
+			q.fail(err)
 			return
 		}
 	}
@@ -49,6 +58,18 @@ func (q *queueSender) run() {
 	}
 }
 
+// fail refuses further messages, wakes the reading goroutine, and drops the messages that wait.
+func (q *queueSender) fail(err error) {
+	q.mu.Lock()
+	q.err = err
+	q.mu.Unlock()
+	q.nc.SetReadDeadline(longAgo)
+	q.stop()
+	for m := range q.next {
+		m.download.End()
+	}
+}
+
 func (q *queueSender) trySend(b []byte) (int, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -57,13 +78,12 @@ func (q *queueSender) trySend(b []byte) (int, error) {
 		return 0, q.err
 	case q.done:
 		return 0, net.ErrClosed
-	}
-	select {
-	case q.next <- b:
-		return len(b), nil
-	default:
+	case len(q.next) == cap(q.next):
 		return 0, nil
 	}
+	// This cannot block, because only the holder of mu sends.
+	q.next <- queuedMessage{bytes: b, download: q.client.StartDownload(b, q.abort)}
+	return len(b), nil
 }
 
 func (q *queueSender) finish() {

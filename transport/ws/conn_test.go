@@ -5,7 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
+	"net/http"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -18,6 +20,7 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -37,9 +40,67 @@ func connPair(t testing.TB) (*conn, *net.TCPConn) {
 
 func newConn(t testing.TB, nc net.Conn) *conn {
 	t.Helper()
+	return newConnOf(t, nc, newClients())
+}
+
+const downloadBytesMax = 8 << 20
+
+func newClients() *limit.Clients {
+	set := &counters.Set{Registry: prometheus.NewRegistry()}
+	cfg := limit.Config{DownloadBytesMax: downloadBytesMax}
+	return limit.NewClients(cfg, nil, nil, slog.New(slog.DiscardHandler), set)
+}
+
+func newConnOf(t testing.TB, nc net.Conn, clients *limit.Clients) *conn {
+	t.Helper()
 	cfg := Config{SendBufferBytes: 4096, Linger: 500 * time.Millisecond}
 	m := newMetrics(&counters.Set{Registry: prometheus.NewRegistry()}, func() int { return 0 })
-	return &conn{nc: nc, in: nc, out: newSender(nc, &cfg), metrics: m, cfg: &cfg, pinged: new(pingedMessage)}
+	client := clients.Of(new(http.Request))
+	out := newSender(nc, client, &cfg)
+	return &conn{nc: nc, in: nc, out: out, client: client, metrics: m, cfg: &cfg, pinged: new(pingedMessage)}
+}
+
+// Each slow viewer gets a repair of its own, which can be as large as the board. Together they must not exhaust memory.
+func TestUnsentMessagesCountAsDownloads(t *testing.T) {
+	for name, open := range map[string]func(*testing.T) (server, peer net.Conn){
+		"socket": func(t *testing.T) (server, peer net.Conn) {
+			c, peer := connPair(t)
+			return c.nc, peer
+		},
+		"queue": func(t *testing.T) (server, peer net.Conn) {
+			server, peer = net.Pipe()
+			t.Cleanup(func() { peer.Close() })
+			return server, peer
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clients := newClients()
+			server, peer := open(t)
+			c := newConnOf(t, server, clients)
+			defer c.shut()
+			fillAllowance := func() { c.client.StartDownload(make([]byte, downloadBytesMax), func() {}).End() }
+			holdsMessage := func() bool { return clients.ReuseTime(downloadBytesMax) > 0 }
+			m := message(1, downloadBytesMax/2) // with its header, it takes over half
+
+			c.Send(m)
+			if !holdsMessage() {
+				t.Fatal("the unsent message is not counted")
+			}
+			go io.Copy(io.Discard, peer)
+			eventually(t, "the message is out", func() bool { return c.Flush() == wire.WriteDone && !holdsMessage() })
+			fillAllowance()
+			if c.Flush() == wire.WriteClosed {
+				t.Fatal("a session that has read its message was closed")
+			}
+
+			server, _ = open(t)
+			c = newConnOf(t, server, clients)
+			defer c.shut()
+			c.Send(m)
+			fillAllowance()
+			eventually(t, "the slow session ends", func() bool { return c.Send(pingFrame) == wire.WriteClosed })
+		})
+	}
 }
 
 // message returns a prepared message whose n bytes of payload repeat its 4-byte number.

@@ -58,7 +58,6 @@ type Deps struct {
 	Metrics  *counters.Set
 
 	Loaded            func() bool // whether the board is loaded; sessions are refused until then
-	Saturated         func() bool // whether a crowd fills the processors, so that pings should be rarer
 	Draining          func() bool // whether the node is stopping, and refuses new sessions
 	RefusesPlacements func() bool // whether it also refuses placements
 }

@@ -62,7 +62,7 @@ func (s *Server) Serve2017(w http.ResponseWriter, r *http.Request, signedOut fun
 		problem.NameUpgrade(w.Header(), r)
 		refused = &problem.Problem{Code: problem.Upgrade, Status: status, Title: reason.Error()}
 	})
-	joins := &joinHijacker{hijacker: hijacker{ResponseWriter: w, session: &session.session}, join: join}
+	joins := &joinHijacker{hijacker: hijacker{ResponseWriter: w, session: &session.session, client: from}, join: join}
 	ws, err := upgrader.Upgrade(joins, r, nil)
 	if err != nil {
 		s.metrics.connects[connectFailed].Inc()
@@ -90,7 +90,7 @@ func (h *joinHijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	h.session.cfg = h.session.server.cfg2017
-	h.session.saturated = nil
+	h.session.sessions = nil
 	return &joiningConn{Conn: nc, session: h.session, join: h.join}, brw, nil
 }
 

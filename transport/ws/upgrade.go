@@ -83,7 +83,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) error 
 	var refused error
 	upgrader := newUpgrader(func(_ int, reason error) { refused = problem.New(problem.Upgrade, reason.Error()) })
 	upgrader.Subprotocols = []string{Subprotocol}
-	ws, err := upgrader.Upgrade(&hijacker{ResponseWriter: w, session: session}, r, nil)
+	ws, err := upgrader.Upgrade(&hijacker{ResponseWriter: w, session: session, client: from}, r, nil)
 	if err != nil {
 		s.metrics.connects[connectFailed].Inc()
 		if session.nc != nil {
@@ -134,6 +134,7 @@ func newUpgrader(refuse func(status int, reason error)) websocket.Upgrader {
 type hijacker struct {
 	http.ResponseWriter
 	session *session
+	client  *limit.Conn
 }
 
 // Hijack implements http.Hijacker.
@@ -144,13 +145,14 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	}
 	s := h.session.server
 	h.session.conn = conn{
-		nc:        nc,
-		in:        unwrap(nc),
-		out:       newSender(nc, &s.cfg),
-		metrics:   s.metrics,
-		cfg:       &s.cfg,
-		pinged:    &s.pinged,
-		saturated: s.deps.Saturated,
+		nc:       nc,
+		in:       unwrap(nc),
+		out:      newSender(nc, h.client, &s.cfg),
+		client:   h.client,
+		metrics:  s.metrics,
+		cfg:      &s.cfg,
+		pinged:   &s.pinged,
+		sessions: s,
 	}
 	half := (*readHalf)(&h.session.conn)
 	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake

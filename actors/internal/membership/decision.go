@@ -56,9 +56,6 @@ func (h *Health) CheckWrite() error {
 // ClockAheadMs returns how far this node's clock is ahead of the median of all members.
 func (h *Health) ClockAheadMs() int64 { return h.current().facts.ClockAheadMs() }
 
-// StoreLatencyMs returns how long a call to the store typically takes, including the wait for the processor.
-func (h *Health) StoreLatencyMs() int64 { return h.current().facts.StoreLatency.MedianMs }
-
 // current returns the newest decision. If the clock has jumped since that decision, current decides again, so that no
 // change is stored with a wrong time. Unlike Duties, current does not check the decision's age. That check detects a
 // frozen process, and a freeze by itself costs neither duty.Plan nor duty.Write.

@@ -51,6 +51,7 @@ type State struct {
 	FrameNumber         atomic.Uint64 // the number of the newest frame
 	FeedSettingsVersion atomic.Uint64 // the settings version that the feed uses; it can change without a frame
 	Seconds             Seconds
+	SubscribeEveryMs    atomic.Int64 // see feed.Fanout.SubscribeEveryMs
 	Loading             LoadingBlocks
 	Shards              ShardStatuses
 	Subscribers         SubscriberCounters
@@ -65,7 +66,6 @@ type State struct {
 
 	rules atomic.Pointer[partition.Rules]
 
-	Saturated   atomic.Bool                        // see query.Reader.Saturated
 	CheckAccess atomic.Pointer[func()]             // see query.Reader.SetAccessCheck; may be nil
 	Demand      atomic.Pointer[func() duty.Demand] // see query.Reader.SetDemand; may be nil
 }

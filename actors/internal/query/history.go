@@ -112,11 +112,7 @@ func (r *Reader) newestPlacements(
 	case rule.Public(last):
 		public = last
 	default:
-		// Search the older placements for the newest that is public.
-		found, _, err = rule.PublicPage(pages, next, limit)
-		if len(found) > 0 {
-			public = &found[0]
-		}
+		public, err = r.beneath.find(rule, p, pages, next)
 	}
 	if isBlank && public != nil && isByPlayer(public) {
 		last, public = showSkippedClear(rule, p, last, public)
@@ -190,9 +186,7 @@ func (r *Reader) AnyTileHistory(
 
 // pagesOfTile returns a function that reads one page of a tile's history, newest first, including hidden placements.
 func (r *Reader) pagesOfTile(ctx context.Context, p board.Point) history.Pages {
-	return func(from board.HistoryCursor, limit int) ([]board.Placement, board.HistoryCursor, error) {
-		return history.OfTile(ctx, r.node.Cached(r.node.Store), p, from, limit)
-	}
+	return history.OfTile(ctx, r.node.Cached(r.node.Store), p)
 }
 
 // UserHistory is like TileHistory, for the placements of one user. An unknown user has an empty history.

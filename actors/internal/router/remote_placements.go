@@ -18,9 +18,6 @@ type remotePlacements [64]remoteStripe
 type remoteStripe struct {
 	mu      sync.Mutex // guards the maps
 	tracked map[wire.SessionID]*remotePlacement
-	// acceptedTurn has the last accepted turn of each session that has sent a placement to another node.
-	// The turn is 0 until a placement is accepted.
-	acceptedTurn map[wire.SessionID]uint64
 	// replaced has each session's newest resent placement that the client has not retried, but followed by another
 	// placement. Its copies may still get answers.
 	replaced map[wire.SessionID]board.PlaceRequest
@@ -54,15 +51,11 @@ func (t *remotePlacements) add(m user.PlaceTile, to string) {
 	defer stripe.mu.Unlock()
 	if stripe.tracked == nil {
 		stripe.tracked = map[wire.SessionID]*remotePlacement{}
-		stripe.acceptedTurn = map[wire.SessionID]uint64{}
 		stripe.replaced = map[wire.SessionID]board.PlaceRequest{}
 	}
 	stripe.beginAttempt(id, m.Request.Nonce)
 	stripe.tracked[id].callOnTurn(0, 0)
 	stripe.tracked[id] = &remotePlacement{message: m, to: to}
-	if _, ok := stripe.acceptedTurn[id]; !ok {
-		stripe.acceptedTurn[id] = 0 // recordAnswer updates only the sessions that have an entry
-	}
 }
 
 // dropIfAwaitsRetry stops tracking a session's placement if the client has been told to retry it. nonce is that of the
@@ -88,31 +81,22 @@ func (t *remotePlacements) forget(id wire.SessionID) {
 	defer stripe.mu.Unlock()
 	stripe.tracked[id].callOnTurn(0, 0)
 	delete(stripe.tracked, id)
-	delete(stripe.acceptedTurn, id)
 	delete(stripe.replaced, id)
 }
 
 // recordAnswer records the outcome of a placement, and returns the outcome that the client gets. A refusal would
-// mislead the client if another copy of the placement has been accepted, or may still be. In that case the client gets
-// "unknown" instead, and retries.
+// mislead the client if another copy of the placement may still be accepted. In that case the client gets "unknown"
+// instead, and retries.
 func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
-	acceptedTurn, hasSentRemotely := stripe.acceptedTurn[id]
-	switch {
-	case hasSentRemotely && outcome.Verdict == board.VerdictAccepted:
-		stripe.acceptedTurn[id] = max(acceptedTurn, outcome.Turn)
-	case outcome.Verdict == board.VerdictRefused && refusedBeforeAcceptance(outcome, acceptedTurn):
-		// An old owner's refusal has arrived after the new owner's acceptance, and must not contradict the acceptance.
-		outcome = unknownInsteadOf(outcome, outcome.Colour)
-	}
 	// CodeSuperseded says that the turn is already used, so no copy can be accepted any more.
 	refusesOnlyOneCopy := outcome.Verdict == board.VerdictRefused && outcome.Code != board.CodeSuperseded
 	p := stripe.tracked[id]
 	if p == nil || p.message.Request.Nonce != outcome.Nonce { // the outcome is not for the tracked placement
 		if earlier, found := stripe.replaced[id]; found && earlier.Nonce == outcome.Nonce && refusesOnlyOneCopy {
-			return unknownInsteadOf(outcome, earlier.Colour)
+			return user.UnknownInsteadOf(outcome, earlier.Colour)
 		}
 		return outcome
 	}
@@ -128,24 +112,9 @@ func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOu
 		delete(stripe.tracked, id)
 	}
 	if p.resent && refusesOnlyOneCopy {
-		return unknownInsteadOf(outcome, p.message.Request.Colour)
+		return user.UnknownInsteadOf(outcome, p.message.Request.Colour)
 	}
 	return outcome
-}
-
-// refusedBeforeAcceptance reports whether a refusal is outdated: its turn has been accepted, but the refusing actor had
-// not learned of the newest acceptance, acceptedTurn. refusal.Turn is the turn that the client asked for.
-// refusal.NextTurn is the turn that the actor expected, or 0 if the actor did not know.
-func refusedBeforeAcceptance(refusal board.PlaceOutcome, acceptedTurn uint64) bool {
-	return refusal.NextTurn != 0 && refusal.NextTurn <= acceptedTurn && refusal.Turn <= acceptedTurn
-}
-
-// unknownInsteadOf returns the outcome "unknown" for a refused placement, which makes the client retry soon.
-func unknownInsteadOf(refusal board.PlaceOutcome, colour board.Colour) board.PlaceOutcome {
-	return board.PlaceOutcome{
-		Verdict: board.VerdictUnknown, Turn: refusal.Turn, Nonce: refusal.Nonce, At: refusal.At, Colour: colour,
-		WaitMs: min(refusal.WaitMs, user.BusyRetryMs),
-	}
 }
 
 // markOrphans turns the placements that were sent to a restarted node into orphans. The node's address is still in the

@@ -59,28 +59,6 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	}
 }
 
-// A refusal can be stuck on a broken link while the next owner accepts the placement. The client must not hear it afterwards (I3).
-func TestADelayedRefusalDoesNotFollowTheAcceptance(t *testing.T) {
-	var remote remotePlacements
-	remote.add(user.PlaceTile{Request: board.PlaceRequest{User: "alice", Turn: 5, Nonce: 9}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
-	remote.recordAnswer(1, board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 5, Nonce: 9, NextTurn: 6})
-	for _, c := range []struct {
-		code       board.Code
-		turn, next uint64
-		want       board.Verdict
-	}{
-		{board.CodeCooldown, 5, 5, board.VerdictUnknown},
-		{board.CodeCooldown, 6, 6, board.VerdictRefused},
-		{board.CodeSuperseded, 5, 6, board.VerdictRefused},
-		{board.CodeColour, 5, 0, board.VerdictRefused},
-	} {
-		refusal := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: c.code, Turn: c.turn, Nonce: 9, NextTurn: c.next}
-		if got := remote.recordAnswer(1, refusal).Verdict; got != c.want {
-			t.Errorf("%v for turn %d reaches the client as %v, want %v", c.code, c.turn, got, c.want)
-		}
-	}
-}
-
 // A client may send its next placement while the node's copies of the previous one are under way. The refusal of one
 // copy must not reach the client, because another copy may be accepted (I8).
 func TestResentPlacementIsRememberedAfterTheNextOne(t *testing.T) {

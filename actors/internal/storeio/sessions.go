@@ -8,6 +8,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -19,8 +20,12 @@ import (
 // sessionBatchMax is how many rows one request reads. Further reads wait for the next request.
 const sessionBatchMax = 100
 
-// saturatedBatchPause follows each request of a saturated node, so that more reads share the next request.
-const saturatedBatchPause = 400 * time.Millisecond
+// On a node with a large crowd, a pause follows each request to Cassandra, so that more reads share the next request.
+// The pause lasts crowdPauseFactor times as long as the request, which is slow only under load.
+const (
+	crowdPauseFactor = 10
+	crowdPauseMsMax  = 400
+)
 
 // sessionRead is a call of ReadRowForSession.
 type sessionRead struct {
@@ -80,12 +85,14 @@ func (s *Calls) readSessionBatch(shard int) {
 	}
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
+	startMs := s.node.MonoMs()
 	rows := store.Prefetch(ctx, s.node.Store, store.Shard(shard), keys)
 	for _, read := range batch {
 		s.node.Env.Send(read.to, read.wrap(s.readRow(rows, read.generation, read.user)))
 	}
-	if s.node.Saturated.Load() {
-		s.node.Env.Sleep(saturatedBatchPause)
+	if s.node.Self.Shared && s.node.Online.Sessions() > feed.SmallCrowd {
+		pauseMs := min(crowdPauseFactor*(s.node.MonoMs()-startMs), crowdPauseMsMax)
+		s.node.Env.Sleep(time.Duration(pauseMs) * time.Millisecond)
 	}
 	s.sessionReads.release()
 }

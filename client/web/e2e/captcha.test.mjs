@@ -36,9 +36,7 @@ check("a player who has joined takes a name without it", async () => {
 });
 
 check("a page from before the captcha reloads to show it, and outlasts its passing errors", async () => {
-  await early.click("#account");
-  await early.click("#sign-out");
-  await early.waitForSelector('#account[data-user=""]');
+  await early.context().clearCookies(); // signing out would reload the page
   await early.click("#account");
   await Promise.all([early.waitForEvent("load"), early.click("#sign-in-submit")]);
   await waitLive(early);

@@ -171,9 +171,11 @@ check("each wrong code gets its own plain message", async () => {
 });
 
 check("the gate of a private board has the field, and the projector shows the address", async () => {
+  const address = pupil.url();
+  await pupil.goto("about:blank"); // a page that is shut out would reload by itself
   await settings({ private: true });
   await pupil.context().clearCookies();
-  await pupil.reload();
+  await pupil.goto(address);
   await pupil.fill("#gate-code", "AAAA-BBBB-CCCC");
   await assertAccessible(pupil, "the gate");
   await shot(pupil, "card-gate");

@@ -24,7 +24,8 @@ check("the card shows who placed its tile, and reloads only when that tile chang
   await placeAs("alice", 410, 710, 5);
   const page = await open(DESKTOP, "", (p) => p.clock.install());
   await page.evaluate(() => {
-    const { fetch } = window;
+    const { fetch, setTimeout } = window;
+    window.setTimeout = (fn, ms) => (ms === 10_000 ? 0 : setTimeout(fn, ms)); // drops the periodic check of names
     window.requests_ = 0;
     window.fetch = (url, init) => {
       if (String(url).endsWith("api/v1/tiles/410/710")) window.requests_++;

@@ -7,7 +7,7 @@ import {
   adminApi, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, waitReady,
 } from "./harness.mjs";
 
-const CLASS = "Class 7b\t\n\t\nFirst name\tLast name\nAnn\tLee\n\t\nBob\tRat\nAnn\tLee\nAbsent\ttoday\n";
+const CLASS = "\t\nFirst name\tLast name\nAnn\tLee\n\t\nBob\tRat\nAnn\tLee\nAbsent\ttoday\n";
 let teacher;
 let computer;
 let cards;
@@ -30,12 +30,15 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
   await shot(teacher, "class-code");
 
   await press(teacher, "A list of names");
+  await press(teacher, "Make the board public…");
+  await confirmStep(teacher);
   await waitVisible(teacher, "only invited guests and earlier visitors can paint");
   assert.doesNotMatch(await teacher.innerText("#setup"), /until the browser closes/);
   await teacher.getByLabel("Your guests' names").fill(CLASS);
   await checkDesk(teacher, "class-list");
   await press(teacher, "Make the cards…");
   await teacher.getByRole("checkbox", { name: "Absent today" }).uncheck();
+  await teacher.getByRole("checkbox", { name: "Ann Lee 2", checked: false }).check();
   await checkDesk(teacher, "class-review");
   await press(teacher, "Make the cards");
   await waitVisible(teacher, "works only on this computer", ".desk-step");
@@ -57,7 +60,7 @@ check("the guide asks who may join, and makes cards from a spreadsheet", async (
 
 check("the teacher points at the columns, and sees every line that gets no card", async () => {
   const step = () => teacher.innerText(".desk-step");
-  const rows = ["Class 7c", "Lee\tAnn\t4.3.2015", "Ng\tCy\t7.6.2015", "\tdi@example.org\t1.2.2015"];
+  const rows = ["Class 7c:", "Lee\tAnn\t4.3.2015", "Ng\tCy\t7.6.2015", "\tdi@example.org\t1.2.2015"];
   await teacher.getByLabel("Your guests' names").fill(rows.join("\n"));
   await press(teacher, "Make the cards…");
   await waitVisible(teacher, "above each column of names", ".desk-step");
@@ -65,18 +68,21 @@ check("the teacher points at the columns, and sees every line that gets no card"
   await teacher.getByLabel("Column 1").selectOption("Last name");
   await teacher.getByLabel("Column 2").selectOption("First name");
   await teacher.getByRole("checkbox", { name: "Cy Ng", checked: true }).waitFor();
-  for (const text of [/1 new name/, /1 was invited before/, /1 line left out/, /Line 4: everybody could read/]) {
+  await teacher.getByRole("checkbox", { name: "di@example.org", checked: false }).waitFor();
+  for (const text of [/1 new name/, /1 was invited before/, /Line 1: looks like a/, /Line 4: may be an e-mail/]) {
     assert.match(await step(), text);
   }
   assert.doesNotMatch(await step(), /Nobody is new|above each column/);
   await checkDesk(teacher, "class-columns-chosen");
   await press(teacher, "Cancel");
 
-  await teacher.getByLabel("Your guests' names").fill("To: Cy Ng <cy@example.org>, Di <di@example.org>\nGuests");
+  const mail = "To: Cy Ng <cy@example.org>, Di <di@example.org>\nGuests\nEd 4-Mar-15";
+  await teacher.getByLabel("Your guests' names").fill(mail);
   await press(teacher, "Make the cards…");
   await waitVisible(teacher, "2 new names", ".desk-step");
   assert.doesNotMatch(await step(), /@|get no card|Which columns|invited before/);
-  await section(teacher, "1 line left out");
+  await teacher.getByRole("checkbox", { name: "Ed 4-Mar-15", checked: false }).waitFor();
+  await checkDesk(teacher, "class-doubts");
   await teacher.getByRole("checkbox", { name: "Guests" }).check();
   await teacher.getByRole("checkbox", { name: "Di", exact: true }).uncheck();
   await press(teacher, "Make the cards");
@@ -132,6 +138,15 @@ check("the teacher sees what her words block, and tries names before she saves",
   await waitState(teacher, "Blocked words", "5 words");
   assert.equal((await adminApi("blocked-words", "GET")).text, "*idiot*\n*ant*\nf***\n*gecko*\n*viper*");
   await waitVisible(teacher, "No existing name");
+
+  await words.fill("newt\nweasels?");
+  await waitVisible(teacher, "Line 2: a pattern");
+  await teacher.getByRole("checkbox", { name: "newt: Longer forms" }).check();
+  await waitVisible(teacher, "Line 2: a pattern");
+  assert.equal(await words.inputValue(), "*newt*\nweasels?");
+  await press(teacher, "Save");
+  await waitVisible(teacher, "Not saved yet");
+  await checkDesk(teacher, "words-pattern");
 
   await words.evaluate((field) => (field.value = "Word\tRating\nweasel\t1\nskunk\t3")); // no preview starts
   await press(teacher, "Save");

@@ -365,6 +365,7 @@ check("the host searches the players, replaces a link, revokes it, renames and e
   await waitVisible(host, `Erase ${THAI} 2?`);
   await checkDesk(host, "erase");
   await confirmStep(host);
+  await waitVisible(host, "The name is only hidden"); // because it came with a rename
   await tab(host, "log");
   for (const what of ["Replaced the link of", "Renamed a player, now", "Erased a player, now"]) await waitVisible(host, `${what} former player`);
   ignoreFaults(/409/);

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { checkDesk, checkLayout, coloursOf, confirmStep, drag, entry, fetchSettings, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import { adminApi, check, ignoreFaults, PHONE, settings, shot, waitIdle } from "./harness.mjs";
 import { assertFits, pixelArt, setLanguage } from "./panels.mjs";
+import { until } from "./server.mjs";
 
 const LOGO = { x: 48, y: 30, width: 4, height: 2 };
 let host, logo;
@@ -58,6 +59,21 @@ check("the stamp is one job, even if its answer is lost, and the log undoes it",
   await shot(host, "stamp-undo");
   await confirmStep(host);
   assert.deepEqual(await coloursOf(LOGO), Array(8).fill(0));
+});
+
+check("a surprise outside the open area appears when that opens", async () => {
+  const surprise = { ...LOGO, x: 60 };
+  await settings({ open_area: { x: 0, y: 0, width: 62, height: 40 } });
+  await tab(host, "event");
+  await choose(logo);
+  for (const [name, value] of Object.entries({ Width: 4, X: surprise.x, Y: surprise.y })) {
+    await input(name).fill(String(value));
+  }
+  await confirmStep(host);
+  await waitVisible(host, "appears when it opens. Tiles placed now: 4");
+  assert.deepEqual(await coloursOf(surprise), [5, 13, 0, 0, 3, 3, 0, 0]);
+  await settings({ open_area: { x: 0, y: 0, width: 1000, height: 40 } });
+  await until(async () => (await coloursOf(surprise)).join() === "5,13,0,8,3,3,5,13");
 });
 
 check("a dropped picture's step fits a small phone", async () => {

@@ -223,7 +223,10 @@ check("an editor takes over after the founder has left", async () => {
   await sendAs(tokens.get("Ann"), "DELETE", `groups/${id}/editors?name=Ann`);
   await bea.reload(WAIT);
   await waitLive(bea);
-  await until(async () => !(await api("/api/v1/directory")).groups[0].template, "the deleted picture leaves the directory");
+  await until(async () => {
+    const [listed] = (await api("/api/v1/directory")).groups; // the node's cached page may date from the group's removal
+    return listed !== undefined && listed.template === undefined;
+  }, "the group is back in the directory, without the deleted picture");
   await bea.click("#groups-open");
   await bea.click(".group-open");
   await bea.click("#group-take-over");

@@ -54,7 +54,15 @@ function dropLanguageTimeout() {
 }
 
 /** Opens the page in a new browser context and waits until it is live. It signs in unless name is "". */
-export async function open({ url = PLACED_URL, ...options }, name, prepare, hash = "") {
+export async function open(device, name, prepare, hash = "") {
+  const page = await load(device, prepare, hash);
+  await waitLive(page);
+  if (name !== "") await signIn(page, name);
+  return page;
+}
+
+/** Loads the page in a new browser context. On a private board, it then shows the gate. */
+export async function load({ url = PLACED_URL, ...options }, prepare, hash = "") {
   const context = await browser.newContext({ serviceWorkers: "block", reducedMotion: "reduce", ...options });
   context.setDefaultTimeout(WAIT.timeout);
   const page = await context.newPage();
@@ -89,8 +97,6 @@ export async function open({ url = PLACED_URL, ...options }, name, prepare, hash
   if (TEST_PAGE_LATENCY_MS) await addLatency(page, Number(TEST_PAGE_LATENCY_MS));
   await prepare?.(page);
   await page.goto(`${url}/${hash}`, WAIT);
-  await waitLive(page);
-  if (name !== "") await signIn(page, name);
   return page;
 }
 

@@ -139,6 +139,7 @@ check("an erased player leaves nothing in the browser, and their tiles show a fo
   await setLanguage(player, "fr");
   await ask(player, "#erase-me");
   await waitDialogText(player, "irréversible");
+  await waitDialogText(player, "sera masqué"); // the name came with a rename
   await assertFits(player, "#account-dialog");
   await checkDialog(player, "erase-me");
   await player.tap("#account-confirm");

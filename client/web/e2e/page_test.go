@@ -49,12 +49,6 @@ func TestPrivateBoardInChromium(t *testing.T) {
 	runScript(t, s, "private.test.mjs", t.ArtifactDir())
 }
 
-// TestPrivateClassInChromium runs private-class.test.mjs against a server that anybody may join at first.
-func TestPrivateClassInChromium(t *testing.T) {
-	t.Parallel()
-	runScript(t, startServer(t, cooldown), "private-class.test.mjs", t.ArtifactDir())
-}
-
 // TestPageInFirefox runs firefox.test.mjs, which drives Firefox.
 func TestPageInFirefox(t *testing.T) {
 	t.Parallel()

@@ -44,6 +44,7 @@ check("a link leads to its page after the sign-in, also if an app has encoded it
   await settings({ private: false, polling: false });
   const page = await open(PHONE, "");
   await settings({ private: true });
+  await waitGate(page);
   const [invite] = await adminApi("invites", "POST", { names: ["guest"], by: "e2e", why: "test" });
   await page.goto(new URL("/archive/%23work", page.url()).href);
   await page.tap("#gate-sign-in");

@@ -36,6 +36,7 @@ check("a visitor is shown where to sign in, then paints and hosts under the name
   assert.deepEqual(await actions.allInnerTexts(), ["Rename…", "Erase…"], "there are no links");
   await adminApi("moderators", "POST", { name: "Hedy", role: "host" });
   await ask(page, "#erase-me");
+  await page.getByText("Your name will be hidden, but stays in the board’s files").waitFor(); // the name is her ID
   await page.click("#account-confirm");
   await signedInAs(page, "former player ");
   assert.match((await api(`/api/v1/tiles/${x}/${y}`)).user, /^former player /);

@@ -26,6 +26,31 @@ func TestCardCodes(t *testing.T) {
 	runScript(t, owner, "card-codes.test.mjs", t.ArtifactDir(), "PLACED_EDGE_URL="+edge.url)
 }
 
+// TestSharedTablet fails if the next pupil at a tablet finds anything of the last one, or a stranger finds the board.
+// The modes jwt and proxy have no sign-out.
+func TestSharedTablet(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []string{"open", "invite", "accounts"} {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			s := startServer(t, cooldown)
+			flags := []string{"--auth", mode}
+			if mode == "accounts" {
+				accounts := testfile.Temp(t, "accounts.json", testprovider.Start(t).Accounts())
+				flags = append(flags, "--accounts-file", accounts, "--public-url", s.url)
+			}
+			s.restart(t, flags...)
+			runScript(t, s, "sign-out.test.mjs", t.ArtifactDir(), "PLACED_MODE="+mode)
+		})
+	}
+}
+
+// TestNamesLeaveOpenPanels fails if a panel that stays open keeps the name of an erased or renamed player.
+func TestNamesLeaveOpenPanels(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, 0), "stale-names.test.mjs", t.ArtifactDir())
+}
+
 // TestAccountsInChromium runs accounts.test.mjs. The provider "oidc" works, and "oauth2" answers nonsense.
 func TestAccountsInChromium(t *testing.T) {
 	t.Parallel()

@@ -240,7 +240,7 @@ chapter("the host's desk", async () => {
   await touch(host, host.locator("#desk summary").first());
   await stop(host, "desk-joining", "#desk");
   await touch(host, host.locator("#desk details[open] details summary").first());
-  await host.fill(".desk-list-form textarea", "7b\nName\tVorname\tKlasse\nLee\tAnn\t7b\ncy@example.org\t\t7b");
+  await host.fill(".desk-list-form textarea", "Name\tVorname\tKlasse\nLee\tAnn\t7b\ncy@example.org\t\t7b");
   await touch(host, host.locator(".desk-list-form .main"));
   await stop(host, "desk-pasted-class", ".desk-columns");
   await touch(host, host.locator(".desk-foot button").first());

@@ -1,10 +1,10 @@
 // A class of 28 paints in two lessons, and the board has another address in the second. Run by event_test.go.
 
 import assert from "node:assert/strict";
-import { signedInAs, submit, waitDialogText } from "./account.mjs";
+import { signedInAs, waitDialogText } from "./account.mjs";
 import { confirmStep, entry, press, section, tab, waitVisible, withLink } from "./desk.mjs";
 import {
-  adminApi, api, check, control, DESKTOP, ignoreFaults, open, PHONE, placeAs, suite, tokens, until,
+  adminApi, api, check, control, DESKTOP, ignoreFaults, load, PHONE, placeAs, sendAs, suite, tokens, until,
 } from "./harness.mjs";
 import { printedBy } from "./printing.mjs";
 
@@ -12,6 +12,8 @@ const CLASS = ("Ana Ben Cleo Dev Eli Fay Gus Hugo Ida Jon Kai Lea Max Nia Oli Pi
   "Uma Vic Wes Xia Yara Zeno Abel Bea").split(" ");
 const [LOST, BANNED, RENAMED, NEW] = ["Cleo", "Max", "Thomas", "Zoe"];
 const RED = 5;
+/** The list makes the board private, so it refuses each page until somebody has signed in there. */
+const AT_THE_GATE = /status of 401|WebSocket/;
 
 /** The browser maps every host that ends in .test to this machine, and keeps their cookies apart. */
 const addressOf = (lesson) => process.env.PLACED_URL.replace(/\/\/[^:/]+/, `//${lesson}.test`);
@@ -41,9 +43,9 @@ async function pasteAndPrint(names) {
 
 /** Types a code on a phone that has never seen this address. */
 async function typeCode(lesson, code) {
-  const phone = await open({ ...PHONE, url: addressOf(lesson) }, "");
-  await phone.tap("#account");
-  await submit(phone, "#invite", code.toLowerCase().replaceAll("-", " "));
+  const phone = await load({ ...PHONE, url: addressOf(lesson) });
+  await phone.fill("#gate-code", code.toLowerCase().replaceAll("-", " "));
+  await phone.tap("#gate-sign-in");
   return phone;
 }
 
@@ -56,7 +58,7 @@ async function paint(listed, x, y) {
 }
 
 async function tilesOf(name) {
-  const { items } = await api(`/api/v1/users/${name}/history`);
+  const { items } = await sendAs(tokens.get("Ana"), "GET", `users/${name}/history`);
   return items.map(({ x, y }) => `${x},${y}`).sort();
 }
 
@@ -72,6 +74,7 @@ check("in the first lesson, everybody gets a card and paints", async () => {
   await signedInAs(phone, "Ana");
   await phone.context().close();
   for (const [x, name] of CLASS.entries()) await paint(name, x, 1);
+  ignoreFaults(AT_THE_GATE);
 });
 
 check("the teacher renames one pupil and bans another, and the laptop moves", async () => {
@@ -102,6 +105,7 @@ check("in the second lesson, she prints only the lost card and the new one", asy
   await finder.context().close();
   ignoreFaults(/status of 403/);
   codes = new Map([...codes, ...replaced, ...added]);
+  ignoreFaults(AT_THE_GATE);
 });
 
 check("everybody keeps their name and their tiles, and the banned pupil stays banned", async () => {
@@ -120,4 +124,5 @@ check("everybody keeps their name and their tiles, and the banned pupil stays ba
   }
   const cards = (await adminApi("invites", "GET")).filter(({ state, role }) => state === "used" && !role);
   assert.equal(cards.length, CLASS.length + 1);
+  ignoreFaults(AT_THE_GATE);
 });

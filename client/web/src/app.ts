@@ -6,12 +6,10 @@ import { openPage } from "./page/main.ts";
 
 // What features may import from the running page (page/features.ts).
 export { Refused, REVALIDATE, url } from "./engine/http.ts";
-export { fetchHistory, fetchUserHistory, problem, request } from "./page/base/api.ts";
-export { copyLink } from "./page/base/copy.ts";
+export { fetchHistory, problem, request } from "./page/base/api.ts";
 export { element, h, setText, translate } from "./page/base/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/base/i18n.ts";
 export { agoWords, hiddenWords, leftWords, momentWords, timeWords, userWords } from "./page/base/words.ts";
-export { addSheet, openSheet } from "./page/base/sheet.ts";
 export { serverNow } from "./page/base/time.ts";
 export { decodeBoard } from "./protocol/wire.ts";
 

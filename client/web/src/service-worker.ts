@@ -5,7 +5,7 @@ const CACHE = "placed-page";
 /** Matches the assets whose URL contains the hash of their build. */
 const HASHED = /assets\/[0-9a-f]+\//;
 /** The features that work without the server. They are cached with the page; the others on first use. */
-const OFFLINE_FEATURES = ["share", "settings", "go-to", "minimap"];
+const OFFLINE_FEATURES = ["saved-board", "share", "settings", "go-to", "minimap"];
 
 interface WorkerEvent extends Event {
   waitUntil(done: Promise<unknown>): void;
@@ -37,13 +37,26 @@ const worker = self as unknown as Worker;
 const { scope } = worker.registration;
 let bypassNext = false; // lets the browser load the next page itself
 
+/**
+ * Removes the event's title, link preview and icon from the index (transport/page/event.go). The next user of the
+ * browser may have no right to see them. A public board's title comes back with the saved board.
+ */
+function withoutEvent(index: string, folder: string): string {
+  return index
+    .replace(/<title>.*<\/title>/, "<title>placed</title>")
+    .replace(/<meta property="og:[^>]*>/g, "")
+    .replace(/api\/v1\/attachments\/icon\/[^"]*/g, `${folder}icon-192.png`);
+}
+
 /** Caches the index and its assets, and deletes the assets of other builds. */
 async function cachePage(index: Response): Promise<void> {
   const cache = await caches.open(CACHE);
-  const text = await index.clone().text();
+  const text = await index.text();
   const folder = HASHED.exec(text)?.[0];
   if (folder === undefined) return; // this is not the board's page
-  await cache.put(scope, index);
+  const headers = new Headers(index.headers);
+  for (const name of ["Content-Length", "Content-Encoding", "ETag"]) headers.delete(name); // they describe the original
+  await cache.put(scope, new Response(withoutEvent(text, folder), { headers }));
   for (const cached of await cache.keys()) {
     if (HASHED.test(cached.url) && !cached.url.includes(folder)) await cache.delete(cached);
   }

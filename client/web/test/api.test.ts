@@ -2,8 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
+import "./fake-browser.ts"; // before a feature imports app.ts
 import { setBaseURL } from "../src/engine/http.ts";
-import { fetchUserHistory, problem } from "../src/page/base/api.ts";
+import { fetchUserHistory } from "../src/features/user-history/api.ts";
+import { problem } from "../src/page/base/api.ts";
 
 setBaseURL("http://board.test/");
 

@@ -21,6 +21,7 @@ export type FeatureExports = Checked<{
   offers: typeof import("../src/features/offers/index.ts");
   rankings: typeof import("../src/features/rankings/index.ts");
   report: typeof import("../src/features/report/index.ts");
+  "saved-board": typeof import("../src/features/saved-board/index.ts");
   settings: typeof import("../src/features/settings/index.ts");
   share: typeof import("../src/features/share/index.ts");
   stamp: typeof import("../src/features/stamp/index.ts");

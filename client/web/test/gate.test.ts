@@ -18,7 +18,7 @@ async function shutOut() {
   const headers = new Headers({ "Content-Type": "application/problem+json" });
   globalThis.fetch = async () => ({ status: node.status, ok: node.status === 200, headers }) as Response;
   const calls: string[] = [];
-  void checkGate({ hold: () => calls.push("hold"), connect: () => calls.push("connect") }, stub());
+  void checkGate({ hold: () => calls.push("hold"), connect: () => calls.push("connect") }, stub(), async () => {});
   await flushPromises();
   return { clock, node, calls, hideGate };
 }

@@ -14,6 +14,7 @@ import { flushPromises, seeded, TestClock } from "./support.ts";
 export const SETTINGS: Settings = {
   version: 1, width: 200, height: 150, cooldownMs: 60_000, savedTurns: 1, frozen: false, paused: false, opensMs: 0, closesMs: 0, endsMs: 0, protected: [], announcement: "", loading: false,
   openArea: null, title: "", rulesId: "", linksId: "", logoId: "", rankingsOff: false, groupsOff: false, polling: false,
+  private: false,
   curtain: false, projectorNamesOff: false,
   palette: Array.from({ length: 16 }, (_, i) => ({ name: `c${i}`, rgb: i, closed: i === 15 })),
 };

@@ -148,6 +148,26 @@ test("a resume that the node cannot serve compares with the base and repairs", a
   f.assertConverged();
 });
 
+test("another node repeats the missed frames, so the page needs no repair", async () => {
+  const f = await liveFixture();
+  const earlier = { type: "base", tick: f.model.tick, resumed: false, chunks: f.model.base() } as const;
+  f.model.placeSome(40, f.scope());
+  const seen = f.model.frame();
+  f.clock.advance(300);
+  f.receive(seen);
+  f.clock.advance(200);
+  f.close();
+  f.model.incarnation = { hi: 8, lo: 8 };
+  f.model.placeSome(40, f.scope());
+  const missed = f.model.frame();
+  f.clock.advance(1000);
+  f.hello();
+  assert.deepEqual(f.last("subscribe").resume, { epoch: f.model.epoch, incarnation: { hi: 0, lo: 0 }, tick: 1200 });
+  for (const m of [earlier, seen, missed]) f.receive(m);
+  f.assertConverged();
+  assert.equal(f.count("repair"), 0);
+});
+
 test("a restarted node needs only repairs, and a new epoch needs a download", async () => {
   const f = await liveFixture();
   f.close(1012);
@@ -156,7 +176,6 @@ test("a restarted node needs only repairs, and a new epoch needs a download", as
   f.model.placeSome(40, f.scope());
   f.clock.advance(1000);
   f.hello();
-  assert.equal(f.last("subscribe").resume, null);
   f.base();
   f.receive(f.model.repair(f.last("repair").chunks));
   f.assertConverged();
@@ -186,6 +205,19 @@ test("a crowd spreads its reconnects, but a page with a tile under way comes bac
     f.close();
     assert.equal(Math.round(f.waitMs() / 1000), placing ? 1 : 20);
   }
+});
+
+test("a crowd spreads wider with each failure, so that an outage ends without a stampede", async () => {
+  const f = await liveFixture();
+  f.random = 0.999;
+  f.heartbeat(50_000);
+  const waits: number[] = [];
+  for (let i = 0; i < 4; i++) {
+    f.close();
+    waits.push(Math.round(f.waitMs() / 1000));
+    f.clock.advance(f.waitMs());
+  }
+  assert.deepEqual(waits, [10, 20, 30, 30]);
 });
 
 test("reconnects back off with jitter, and a lasting connection resets the backoff", async () => {

@@ -20,10 +20,10 @@ test("a caption has the board's address, unless only this machine can open it", 
   }
 });
 
-/** Decodes the first frame of a GIF with 256 colours, a loop block and a timing block. */
-function firstFrame(gif: Uint8Array): number[] {
+/** Decodes the frame of a GIF whose timing block begins at start. By default, that is the first frame. */
+function frameAt(gif: Uint8Array, start = 13 + 768 + 19): number[] {
   const data: number[] = [];
-  for (let at = 13 + 768 + 19 + 8 + 11; gif[at] !== 0; at += 1 + gif[at]!) data.push(...gif.subarray(at + 1, at + 1 + gif[at]!));
+  for (let at = start + 8 + 11; gif[at] !== 0; at += 1 + gif[at]!) data.push(...gif.subarray(at + 1, at + 1 + gif[at]!));
   const table = Array.from({ length: 258 }, (_, i) => [i]);
   const pixels: number[] = [];
   let previous: number[] | null = null;
@@ -47,7 +47,24 @@ test("a film's frame decodes to its pixels, also when the code table fills up", 
     const pixels = Uint8Array.from({ length: width }, () => random() * colours);
     const gif = new Gif({ width, height: 1 }, []);
     gif.add(pixels, 100);
-    assert.deepEqual(Uint8Array.from(firstFrame(new Uint8Array(await gif.finish().arrayBuffer()))), pixels, `${width} pixels of ${colours} colours`);
+    assert.deepEqual(Uint8Array.from(frameAt(new Uint8Array(await gif.finish().arrayBuffer()))), pixels, `${width} pixels of ${colours} colours`);
+  }
+});
+
+test("a film's later frames hold only what has changed, if an index is left for the rest", async () => {
+  const every = Array.from({ length: 256 }, (_, i) => i);
+  const reversed = every.map((i) => 255 - i);
+  for (const [before, after, want, transparent] of [
+    [[1, 2, 3], [1, 255, 3], [254, 255, 254], 254],
+    [[7, ...every], [7, ...reversed], [7, ...reversed], undefined],
+  ] as const) {
+    const gif = new Gif({ width: before.length, height: 1 }, []);
+    gif.add(Uint8Array.from(before), 100);
+    const start = gif.finish().size - 1;
+    gif.add(Uint8Array.from(after), 100);
+    const file = new Uint8Array(await gif.finish().arrayBuffer());
+    assert.deepEqual(frameAt(file, start), want);
+    assert.equal(file[start + 3]! & 1 ? file[start + 6] : undefined, transparent);
   }
 });
 

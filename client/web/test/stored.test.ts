@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Snapshot } from "../src/engine/snapshot.ts";
-import { loadBoard, packBoard, storeBoard, unpackBoard } from "../src/page/base/stored.ts";
+import { loadBoard, packBoard, storeBoard, unpackBoard } from "../src/features/saved-board/index.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
 
 const SETTINGS = parseSettings({
@@ -39,4 +39,14 @@ test("truncated, damaged or newer data is rejected", () => {
 test("without Cache Storage, saving does nothing", async () => {
   await storeBoard(board(), SETTINGS, 1);
   assert.equal(await loadBoard(), null);
+});
+
+test("a private board is not saved, but a public one is", async (t) => {
+  const put = t.mock.fn();
+  Object.assign(globalThis, { caches: { open: async () => ({ put }) } });
+  t.after(() => Reflect.deleteProperty(globalThis, "caches"));
+  await storeBoard(board(), { ...SETTINGS, private: true }, 1);
+  assert.equal(put.mock.callCount(), 0);
+  await storeBoard(board(), SETTINGS, 1);
+  assert.equal(put.mock.callCount(), 1);
 });

@@ -61,7 +61,8 @@ function serverValue(g: Golden): unknown {
       assert.deepEqual(m.settings, {
         version: s.version, width: s.width, height: s.height, cooldownMs: s.cooldown_ms, savedTurns: 1,
         frozen: s.frozen, paused: false, opensMs: s.opens_ms ?? 0, closesMs: s.closes_ms ?? 0, endsMs: 0,
-        protected: s.protected, announcement: s.announcement, openArea: null, title: "", rulesId: "", linksId: "", logoId: "", rankingsOff: false, groupsOff: false, polling: false, loading: s.state === "loading",
+        protected: s.protected, announcement: s.announcement, openArea: null, title: "", rulesId: "", linksId: "", logoId: "", rankingsOff: false, groupsOff: false, polling: false,
+        private: false, loading: s.state === "loading",
         curtain: false, projectorNamesOff: false,
         palette: s.palette.map((e: { name: string; rgb: number; closed?: boolean }) => ({ name: e.name, rgb: e.rgb, closed: e.closed === true })),
       });

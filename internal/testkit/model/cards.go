@@ -51,6 +51,17 @@ func (g *game) revokeCard() {
 	g.protect()
 }
 
+func (g *game) eraseCardOwner() {
+	c := g.someCard()
+	if c == nil {
+		return
+	}
+	g.tell("erase the owner of the card of %s", c.name)
+	send(g, true, func() (client.PersonChanged, error) { return g.admin.Erase(g.ctx, c.name, "") })
+	c.ended = true
+	g.protect()
+}
+
 // readPastedAgain pastes the names of all cards and one more. Only that one may count as a new guest.
 func (g *game) readPastedAgain(got, want *lines) {
 	listed := []string{"Newcomer"}

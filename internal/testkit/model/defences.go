@@ -1,6 +1,7 @@
 package model
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -12,7 +13,7 @@ import (
 
 // defences are the settings whose newest decision a restore keeps.
 type defences struct {
-	private, captcha, paused, invitesOnly bool
+	private, privateByHost, captcha, paused, invitesOnly bool
 
 	waitMs    int64 // of newcomers
 	signIns   int   // the limit per hour, or 0 for the node's flag
@@ -25,7 +26,7 @@ type defences struct {
 
 func defencesOf(s *board.Settings) defences {
 	return defences{
-		s.Private, s.Captcha, s.Paused, s.InvitesOnly,
+		s.Private, s.PrivateByHost, s.Captcha, s.Paused, s.InvitesOnly,
 		s.NewcomerWaitMs, s.SignInsPerHour, s.PlayersPerAddress, tilesIn(s.Protected...), s.BlockedWordsID,
 		s.Curtain, s.ProjectorNamesOff,
 	}
@@ -49,6 +50,36 @@ var protectedAreas = []board.Rect{
 }
 
 func privateOrPublic(g *game) patch { return patch{Private: new(!g.current().private)} }
+
+// switchAsHost lets a new host publish the board, or else make it private: by the switch, or by a guest list.
+func (g *game) switchAsHost() {
+	current := g.current()
+	p := privateOrPublic(g)
+	if !current.private && !current.invitesOnly && g.roll(2) == 0 {
+		p = invitesOnlyOrNot(g)
+	}
+	next := current.with(p)
+	next.private = !current.private
+	next.privateByHost = next.private
+	token := g.newHost()
+	g.tell("a host sets %s", describe(p))
+	put := func() ([]byte, error) {
+		change := map[string]any{"base": must(g.admin.Settings(g.ctx)).Version, "patch": p}
+		return g.call(token, http.MethodPut, g.url+"/api/v1/desk/settings", change)
+	}
+	if _, done := send(g, !current.private || current.privateByHost, put); done {
+		g.addSettings(next)
+		g.protect()
+	}
+}
+
+// newHost makes a new player a host, and returns their token.
+func (g *game) newHost() string {
+	request := board.RoleRequest{Name: board.UserID(fmt.Sprint("Hal", g.number(g.now))), Role: board.RoleHost}
+	made, _ := send(g, true, func() (client.Invitation, error) { return g.admin.SetRole(g.ctx, request) })
+	in, _ := send(g, true, func() (client.SignedIn, error) { return g.api(nil).UseInvite(g.ctx, made.Link, "") })
+	return in.Token
+}
 
 func captchaOnOrOff(g *game) patch { return patch{Captcha: new(!g.current().captcha)} }
 
@@ -84,9 +115,11 @@ func (g *game) admitNewcomers() {
 }
 
 // signUp gets a new identity. It solves the captcha only while that is on.
-func (g *game) signUp() client.SignedIn {
+// With the token of a guest whom a private board has shut out, it gets that guest's identity back.
+func (g *game) signUp(token string) client.SignedIn {
 	answer, _ := send(g, true, func() ([]byte, error) {
-		request := g.newRequest("", http.MethodPost, g.url+"/api/v1/anonymous", nil)
+		request := g.newRequest(token, http.MethodPost, g.url+"/api/v1/anonymous", nil)
+		request.Header.Set("Placed-Room", must(g.admin.Room(g.ctx)).Code)
 		if g.current().captcha {
 			request.Header.Set("Placed-Captcha", g.node.SolveCaptcha())
 		}
@@ -102,12 +135,13 @@ func (g *game) readAsStranger(got, want *lines) {
 		got.add("%s needs a sign-in: %t", path, statusOf(err) == http.StatusUnauthorized)
 		want.add("%s needs a sign-in: %t", path, g.current().private)
 	}
-	_, err := g.api(nil).Anonymous(g.ctx)
+	_, err := g.call("", http.MethodPost, g.url+"/api/v1/anonymous", nil)
 	if statusOf(err) != http.StatusForbidden {
 		check(err)
 	}
-	got.add("a newcomer needs a captcha or an invite: %t", err != nil)
-	want.add("a newcomer needs a captcha or an invite: %t", g.current().captcha || g.current().invitesOnly)
+	s := g.current()
+	got.add("a newcomer needs a captcha, an invite or the room code: %t", err != nil)
+	want.add("a newcomer needs a captcha, an invite or the room code: %t", s.captcha || s.invitesOnly || s.private)
 }
 
 // readAccess compares what the status says about who can see the board.
@@ -117,7 +151,7 @@ func (g *game) readAccess(got, want *lines) {
 	case s.private && s.invitesOnly:
 		want.add("Only invited guests and earlier players with a name can see the board and paint.")
 	case s.private:
-		want.add("Anybody can sign in, and can then see the board and paint.")
+		want.add("Only invited guests, earlier players with a name and people with the room code can see the board and paint.")
 	case s.invitesOnly:
 		want.add("Everybody can see the board, but only invited guests and earlier visitors can paint.")
 	default:

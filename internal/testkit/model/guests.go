@@ -13,6 +13,7 @@ import (
 type guest struct {
 	name, token              string
 	named, banned, signedOut bool
+	gaveRoomCode             bool
 }
 
 // someGuest returns a guest who is signed in. If there is none, one arrives.
@@ -21,8 +22,8 @@ func (g *game) someGuest() *guest {
 	if found == nil {
 		g.admitNewcomers()
 		g.tell("a guest arrives")
-		in := g.signUp()
-		found = &guest{name: string(in.User), token: in.Token}
+		in := g.signUp("")
+		found = &guest{name: string(in.User), token: in.Token, gaveRoomCode: g.current().private}
 		g.guests = append(g.guests, found)
 	}
 	return found
@@ -30,7 +31,17 @@ func (g *game) someGuest() *guest {
 
 // isShutOut reports whether the guest counts as a stranger at the moment.
 func (g *game) isShutOut(v *guest) bool {
-	return !v.named && g.current().private && g.current().invitesOnly
+	return !v.named && g.current().private && (g.current().invitesOnly || !v.gaveRoomCode)
+}
+
+// enterRoomCode lets a guest back into a private board, under the same identity.
+func (g *game) enterRoomCode() {
+	v := g.someGuest()
+	if !g.isShutOut(v) || g.current().invitesOnly {
+		return
+	}
+	g.tell("the guest %s enters the room code", v.name)
+	v.token, v.gaveRoomCode = g.signUp(v.token).Token, true
 }
 
 func (g *game) banOrUnbanGuest() {

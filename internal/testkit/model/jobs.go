@@ -6,6 +6,7 @@ import (
 	"image"
 	"image/color"
 	"image/png"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
@@ -41,8 +42,42 @@ func (g *game) paint(rect board.Rect, w write, start func(why string) (board.Job
 	g.decisions = append(g.decisions, decision{at: g.now, id: id})
 	for _, tile := range filter(tiles, rect.Contains) {
 		w.at, w.tile, w.job = g.now, tile, id
-		g.writes = append(g.writes, w)
+		if w.clears || g.current().shown().Contains(tile) {
+			g.writes = append(g.writes, w)
+		} else {
+			g.waiting = append(g.waiting, w)
+		}
 	}
+}
+
+// revealSurprises paints the waiting tiles that have opened, and waits until the node has done the same.
+// A tile that was cleared or rolled back meanwhile is dropped. The tiles of an undone stamp go on waiting.
+func (g *game) revealSurprises() {
+	isDue := func(w write) bool { return g.current().shown().Contains(w.tile) && !g.undone(w.job) }
+	g.waiting = filter(g.waiting, func(w write) bool { return w.at > g.eventStart(forever) })
+	due := filter(g.waiting, isDue)
+	g.waiting = slices.DeleteFunc(g.waiting, isDue)
+	for _, w := range due {
+		clearsIt := func(c write) bool { return c.clears && c.tile == w.tile && c.at > w.at && g.public(c) }
+		if g.public(w) && !slices.ContainsFunc(g.writes, clearsIt) {
+			w.stampedAt, w.at = w.at, g.now
+			g.writes = append(g.writes, w)
+		}
+	}
+	for _, w := range due {
+		g.awaitStamp(w.job)
+	}
+}
+
+// awaitStamp waits until a stamp has placed as many tiles as in the model.
+func (g *game) awaitStamp(id string) {
+	want := len(filter(g.writes, func(w write) bool { return w.job == id }))
+	g.eventually(func() {
+		job := last(filter(must(g.admin.Jobs(g.ctx)), func(j board.Job) bool { return j.ID == id }))
+		if job.Placed < want {
+			check(fmt.Errorf("this stamp has not placed its %d tiles: %+v", want, job))
+		}
+	})
 }
 
 func (g *game) stamp() { g.stampOn(g.area()) }

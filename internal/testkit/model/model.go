@@ -48,11 +48,12 @@ type model struct {
 	corrections []correction
 }
 
-// history is the part of the model that a restore takes from the backup. Its lists only grow.
+// history is the part of the model that a restore takes from the backup. Its lists only grow, except waiting.
 type history struct {
 	created      int64 // when a reset made the board, or 0
 	settings     []settings
 	writes       []write
+	waiting      []write // the tiles of stamps that lie outside the open area
 	decisions    []decision
 	finished     []event
 	groupChanges []groupChange
@@ -62,6 +63,7 @@ type history struct {
 func (h history) clone() history {
 	h.settings, h.writes, h.decisions = slices.Clone(h.settings), slices.Clone(h.writes), slices.Clone(h.decisions)
 	h.finished, h.groupChanges = slices.Clone(h.finished), slices.Clone(h.groupChanges)
+	h.waiting = slices.Clone(h.waiting)
 	return h
 }
 
@@ -73,6 +75,8 @@ type write struct {
 	player *player // nil for a stamp or a clear
 	job    string  // the ID of that stamp or clear
 	clears bool
+
+	stampedAt int64 // if the tile has waited for its area to open: the time of its stamp
 }
 
 // decision is a job of the staff: a stamp, a clear, a rollback or an undo.
@@ -91,7 +95,8 @@ type selection struct {
 }
 
 func (s *selection) contains(w write) bool {
-	return (s.player == nil || s.player == w.player) && s.rect.Contains(w.tile) && s.since <= w.at && w.at <= s.until
+	at := cmp.Or(w.stampedAt, w.at)
+	return (s.player == nil || s.player == w.player) && s.rect.Contains(w.tile) && s.since <= at && at <= s.until
 }
 
 type player struct {

@@ -30,7 +30,7 @@ func (g *game) join() {
 
 // signUpAs signs in as the page does: as a guest, who then chooses a name. It returns the token.
 func (g *game) signUpAs(name string) string {
-	guest := g.signUp()
+	guest := g.signUp("")
 	login := func() ([]byte, error) { return g.call(guest.Token, "POST", g.url+"/api/login/"+name, nil) }
 	named, _ := send(g, true, login)
 	return decode[client.SignedIn](named).Token

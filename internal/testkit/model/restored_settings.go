@@ -21,7 +21,10 @@ const (
 var topics = [...]topic{
 	privateTopic: {
 		func(p patch) bool { return p.Private != nil },
-		func(to *settings, from settings) { to.private = from.private },
+		func(to *settings, from settings) {
+			wasByOperator := to.private && !to.privateByHost
+			to.private, to.privateByHost = from.private, from.privateByHost && !wasByOperator
+		},
 	},
 	pauseTopic: {
 		func(p patch) bool { return p.Frozen != nil },
@@ -184,7 +187,9 @@ func (g *game) withDecision(i int, backup settings, backupRank int64, d rankedSe
 	switch {
 	case i == privateTopic:
 		publishedByPlan := d.rank/ranksPerMs == backupRank/ranksPerMs && !backup.plannedFor(g.now).private
-		newer.private = newer.private || backup.private && !publishedByPlan
+		if !newer.private && backup.private && !publishedByPlan {
+			newer.private, newer.privateByHost = true, backup.privateByHost
+		}
 	case i == guestListTopic:
 		staysPrivate := g.current().private && backup.private // backup has the decisions that are kept so far
 		newer.invitesOnly = newer.invitesOnly || staysPrivate && backup.invitesOnly

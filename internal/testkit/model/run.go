@@ -178,6 +178,7 @@ func (g *game) play(step Step) {
 	g.dice = step.dice
 	g.nextMoment()
 	step.action.run(g)
+	g.revealSurprises()
 	g.awaitJobs()
 }
 

@@ -92,6 +92,10 @@ var scenes = []string{
 	"place, next event, hide an event, place",
 	"place, set the open area, stamp all over, place, next event",
 
+	// A surprise waits off the board, also in a backup, and appears when its area opens.
+	"set the open area, stamp all over, look, back up, open the whole board, look, restore, undo, " +
+		"open the whole board, look, undo, look, undo",
+
 	// Plans stay possible, and the next event keeps pauses and defences.
 	"plan, plan a pause, plan the captcha, next event, look, reset, plan, reset, plan",
 	"plan an open area, resize, look, cancel a plan, resize",
@@ -105,6 +109,11 @@ var scenes = []string{
 	// A private board with a guest list shuts anonymous guests out, and a restore keeps both switches.
 	"ban or unban a guest, ban or unban a guest, private or public, invites only or not, name a guest, look, " +
 		"back up, private or public, invites only or not, look, restore",
+
+	// A guest comes back with the room code. A host may publish what a host has made private, also after a restore.
+	"ban or unban a guest, private or public, look, enter the room code, look, private or public by a host, " +
+		"private or public, private or public by a host, back up, private or public by a host, restore, look, " +
+		"next event, private or public by a host",
 }
 
 // SeedsForAllScenes returns how many seeds it takes to play each scene once.

@@ -53,7 +53,7 @@ func (s settings) with(patches ...patch) settings {
 		case p.Protected != nil:
 			s.protected = tilesIn(*p.Protected...)
 		case p.Private != nil:
-			s.private = *p.Private
+			s.private, s.privateByHost = *p.Private, false
 		case p.Captcha != nil:
 			s.captcha = *p.Captcha
 		case p.InvitesOnly != nil:
@@ -119,6 +119,8 @@ func otherSize(g *game) patch {
 }
 
 func someOpenArea(g *game) patch { return patch{OpenArea: new(pick(g, openAreas))} }
+
+func noOpenArea(*game) patch { return patch{OpenArea: &board.Rect{}} }
 
 func newTitle(g *game) patch { return patch{Title: new(fmt.Sprint("Title ", g.number(g.now)))} }
 

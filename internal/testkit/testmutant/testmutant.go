@@ -56,6 +56,9 @@ func (p Program) WantCaught(t *testing.T, name string, seeds uint64) (rule strin
 	return string(found[1])
 }
 
+// WantQuoted fails unless the text of each patch occurs once in its file.
+func WantQuoted(t *testing.T, mutants map[string][]Patch) { writeOverlay(t, mutants) }
+
 // writeOverlay writes the patched files, and returns the path of an overlay file for the go command.
 func writeOverlay(t *testing.T, mutants map[string][]Patch) string {
 	sources := map[string][]byte{}

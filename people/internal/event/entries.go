@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
 )
 
 // This file has the events that create or change entries and names.
@@ -33,6 +34,15 @@ type Owner struct {
 
 // ID returns the user's ID, or "" for the zero Owner.
 func (o Owner) ID() board.UserID { return cmp.Or(o.User, o.Name.Short()) }
+
+// ForJournal returns the owner for a new event. It leaves out the name of a user with a generated ID.
+// That name is in the user's row, where an erasure can remove it.
+func (o Owner) ForJournal() Owner {
+	if names.IsGenerated(o.User) {
+		o.Name = ""
+	}
+	return o
+}
 
 func (c Created) validate() error {
 	ids := make([]string, len(c.Entries))

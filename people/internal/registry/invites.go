@@ -2,6 +2,7 @@ package registry
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/names"
@@ -26,6 +27,9 @@ func (reg *Registry) DecideInvites(invites event.Created, nowMs int64) (*event.E
 			return nil, TakenByError(name, alike[0])
 		}
 		requested.Add(name)
+		if previous := reg.byUser[invite.Owner.User]; previous != nil && !reg.hasLapsed(previous, nowMs) {
+			return nil, TakenError(name)
+		}
 		mayReassign := func(holder board.UserID, reserved board.Name) bool {
 			getsFirstEntry := holder == invite.Owner.User && reg.byUser[holder] == nil
 			return getsFirstEntry || reg.CanReassign(Person{User: holder}, reserved, nowMs)
@@ -33,6 +37,10 @@ func (reg *Registry) DecideInvites(invites event.Created, nowMs int64) (*event.E
 		if err := reg.Names.checkFreeExcept(name, mayReassign); err != nil {
 			return nil, err
 		}
+	}
+	invites.Entries = slices.Clone(invites.Entries) // the decision may run again, and needs the names then
+	for i, invite := range invites.Entries {
+		invites.Entries[i].Owner = invite.Owner.ForJournal()
 	}
 	return event.New(nowMs, invites), nil
 }
@@ -60,15 +68,24 @@ func (reg *Registry) checkCapacity(count int, nowMs int64) error {
 // Their entry must have expired, or be from another sign-in mode.
 func (reg *Registry) CanReassign(p Person, name board.Name, nowMs int64) bool {
 	entry := reg.EntryOf(p)
-	if entry == nil || reg.Names.IsErased(p.User) {
-		return false
-	}
+	return entry != nil && reg.hasLapsed(entry, nowMs) && names.Alike(reg.NameOf(p), name)
+}
+
+// hasLapsed reports whether an entry has expired or is from another sign-in mode, and its user was not erased.
+func (reg *Registry) hasLapsed(entry *board.NameEntry, nowMs int64) bool {
 	expired := entry.Expired(nowMs) || !reg.validInMode(entry)
-	return expired && names.Alike(reg.NameOf(p), name)
+	return expired && !reg.Names.IsErased(entry.User)
+}
+
+// CheckNewOwner returns an error unless the name is free in the journal, and its user can get a first entry.
+func (reg *Registry) CheckNewOwner(owner event.Owner) error {
+	if reg.HasEntryOrErased(owner.User) { // a simultaneous request has given out the name in the user's row
+		return TakenError(owner.Name)
+	}
+	return reg.Names.CheckFree(owner.Name)
 }
 
 // DecideLinkUse records the first use of an invite's link. An invite without a name gets the guest's name.
-// guest.User is the ID that the guest has had so far, if any.
 func (reg *Registry) DecideLinkUse(id string, guest event.Owner, nowMs int64) (*event.Event, error) {
 	entry := reg.byID[id]
 	if err := reg.Check(entry, nowMs); err != nil {
@@ -82,11 +99,8 @@ func (reg *Registry) DecideLinkUse(id string, guest event.Owner, nowMs int64) (*
 	case guest.Name == "":
 		return nil, board.ErrNameNeeded
 	}
-	if err := reg.Names.CheckFree(guest.Name); err != nil {
+	if err := reg.CheckNewOwner(guest); err != nil {
 		return nil, err
 	}
-	if reg.HasEntryOrErased(guest.User) {
-		guest.User = ""
-	}
-	return event.New(nowMs, event.LinkUsed{ID: id, Owner: guest}), nil
+	return event.New(nowMs, event.LinkUsed{ID: id, Owner: guest.ForJournal()}), nil
 }

@@ -20,8 +20,9 @@ type Names struct {
 	aliases     map[board.Name]bool         // the new names of renames in an external mode
 	lastOwnName map[board.UserID]board.Name // the new name of each user's last rename in another mode
 
-	erasedMs map[board.UserID]int64
-	erased   []board.UserID // the keys of erasedMs, oldest first
+	erasedMs   map[board.UserID]int64
+	erased     []board.UserID        // the keys of erasedMs, oldest first
+	onlyHidden map[board.UserID]bool // the erased users for whom InJournal is true
 }
 
 func newNames() *Names {
@@ -32,6 +33,7 @@ func newNames() *Names {
 		aliases:     map[board.Name]bool{},
 		lastOwnName: map[board.UserID]board.Name{},
 		erasedMs:    map[board.UserID]int64{},
+		onlyHidden:  map[board.UserID]bool{},
 	}
 }
 
@@ -71,6 +73,14 @@ func (n *Names) AnswersTo(user board.UserID, name board.Name) bool {
 	}
 	own := n.lastOwnName[user]
 	return own == "" || IsFormOf(own, name)
+}
+
+// InJournal reports whether a name of the user is their ID, or appears in an event. An erasure's label does not count.
+func (n *Names) InJournal(user board.UserID) bool {
+	if n.IsErased(user) {
+		return n.onlyHidden[user]
+	}
+	return n.current[user] != "" || !names.IsGenerated(user)
 }
 
 // IsErased reports whether a user was erased.
@@ -124,6 +134,9 @@ func (n *Names) rename(user board.UserID, name board.Name, signIn string) {
 func (n *Names) erase(user board.UserID, label board.Name, atMs int64) {
 	if n.IsErased(user) {
 		return
+	}
+	if n.InJournal(user) {
+		n.onlyHidden[user] = true
 	}
 	n.setCurrent(user, label)
 	n.erasedMs[user] = atMs

@@ -12,6 +12,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/names"
 )
 
 // Registry is the state after the journal's events so far.
@@ -79,11 +80,17 @@ func (reg *Registry) HasEntryOrErased(user board.UserID) bool {
 	return reg.byUser[user] != nil || reg.Names.IsErased(user)
 }
 
-// NeedsRow reports whether a user may have a row that adds to what the journal says. An invited guest has none.
+// NeedsRow reports whether a user may have a row that adds to what the journal says.
 func (reg *Registry) NeedsRow(user board.UserID) bool {
 	entry := reg.byUser[user]
 	allInJournal := entry != nil && !reg.beganAsRow[entry.ID] && reg.Names.Current(user) != ""
 	return !allInJournal
+}
+
+// HasNameInRow reports whether the journal has given a user an invite, but not their name. Their row then exists.
+func (reg *Registry) HasNameInRow(user board.UserID) bool {
+	entry := reg.byUser[user]
+	return entry != nil && IsInvite(entry) && names.IsGenerated(user) && reg.Names.Current(user) == ""
 }
 
 // WasInvited reports whether a user has ever had an invite that was made without a role.

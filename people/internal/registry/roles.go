@@ -7,8 +7,11 @@ import (
 	"github.com/placed-board/placed/people/internal/event"
 )
 
-// DecideRole gives a person a role, or removes it. newID is the ID of the entry, if one has to be created.
-func (reg *Registry) DecideRole(r board.RoleRequest, p Person, newID string, nowMs int64) (*event.Event, error) {
+// DecideRole gives a person a role, or removes it. If an entry has to be created, it gets fresh.ID.
+// If that entry also brings a new name, its user is fresh.Owner.User.
+func (reg *Registry) DecideRole(
+	r board.RoleRequest, p Person, fresh event.NewEntry, nowMs int64,
+) (*event.Event, error) {
 	if !r.Role.Valid() {
 		return nil, refused("the role is moderator or host, not %.20q", r.Role)
 	}
@@ -28,7 +31,7 @@ func (reg *Registry) DecideRole(r board.RoleRequest, p Person, newID string, now
 	case entry == nil && r.Existing && !external:
 		return nil, refused("nobody owns the name %q. Check the spelling, or make a new link", r.Name)
 	case entry == nil || r.NewLink || external:
-		return reg.createWithRole(r, p, newID, nowMs)
+		return reg.createWithRole(r, p, fresh, nowMs)
 	}
 	if err := reg.checkPromotion(r, p, entry, nowMs); err != nil {
 		return nil, err
@@ -60,24 +63,26 @@ func (reg *Registry) changeRole(r board.RoleRequest, entry *board.NameEntry, now
 }
 
 // createWithRole returns the event that creates an entry with a role. It replaces the entry that the person has now.
-func (reg *Registry) createWithRole(r board.RoleRequest, p Person, id string, nowMs int64) (*event.Event, error) {
+func (reg *Registry) createWithRole(
+	r board.RoleRequest, p Person, fresh event.NewEntry, nowMs int64,
+) (*event.Event, error) {
 	if err := reg.checkCapacity(1, nowMs); err != nil {
 		return nil, err
 	}
 	external := IsExternal(reg.signIn)
 	hasEntry := reg.EntryOf(p) != nil
 	hasName := hasEntry || reg.Names.Current(p.User) != ""
-	owner := event.Owner{Name: board.Name(r.Name)}
+	owner := event.Owner{Name: board.Name(r.Name), User: fresh.Owner.User}
 	switch {
 	case hasName:
 		owner = event.Owner{User: p.User} // they keep their name, which stays out of the event
 	case !hasEntry && !external:
-		if err := reg.Names.CheckFree(owner.Name); err != nil {
+		if err := reg.CheckNewOwner(owner); err != nil {
 			return nil, err
 		}
 	}
 	return event.New(nowMs, event.Created{
-		Entries:   []event.NewEntry{{ID: id, Owner: owner}},
+		Entries:   []event.NewEntry{{ID: fresh.ID, Owner: owner.ForJournal()}},
 		ExpiresMs: r.ExpiresMs,
 		Role:      r.Role,
 		External:  external,

@@ -90,6 +90,11 @@ func (t *Table) InsertClaim(ctx context.Context, user board.UserID, claim Claim)
 	return decodeResult[Claim](t.update(ctx, UserKey(user), store.Insert(Encode(claim)), linkRow))
 }
 
+// InsertName writes a user's row with only a name, unless the user has a row. It returns what the row holds afterwards.
+func (t *Table) InsertName(ctx context.Context, user board.UserID, name board.Name) (*Claim, error) {
+	return decodeResult[Claim](t.update(ctx, UserKey(user), store.Insert(Encode(Claim{Name: name}))))
+}
+
 // ChangeClaim changes a user's row. If the user has none, it changes an empty row and inserts that.
 // A later claim cannot replace that row, because claims only insert.
 func (t *Table) ChangeClaim(ctx context.Context, user board.UserID, change func(*Claim)) error {
@@ -110,13 +115,13 @@ func (t *Table) ChangeClaim(ctx context.Context, user board.UserID, change func(
 
 // EraseHolder marks a name's row as erased, if it is the user's. The row then no longer says whose it was.
 // Load the row first, because the cache may remember it as missing.
-func (t *Table) EraseHolder(ctx context.Context, key store.ClaimKey, user board.UserID) error {
+func (t *Table) EraseHolder(ctx context.Context, key store.ClaimKey, user board.UserID, wasGuest bool) error {
 	_, err := t.update(ctx, key, func(current []byte) []byte {
 		holder, _ := Decode[Holder](current)
 		if holder == nil || holder.User != user {
 			return nil
 		}
-		return Encode(Holder{Erased: true, Traits: holder.Traits})
+		return Encode(Holder{Erased: true, Traits: holder.Traits, Invited: wasGuest})
 	})
 	return err
 }

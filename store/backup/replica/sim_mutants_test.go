@@ -1,5 +1,3 @@
-//go:build integration
-
 package replica
 
 import (
@@ -92,18 +90,5 @@ var mutants = map[string][]testmutant.Patch{
 	}},
 }
 
-// simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim passes on these seeds.
-const simMutantSeeds = 1500
-
-func TestSimMutants(t *testing.T) {
-	program := testmutant.Build(t, mutants)
-	broken := map[string]bool{}
-	for name := range mutants {
-		t.Run(name, func(t *testing.T) { broken[program.WantCaught(t, name, simMutantSeeds)] = true })
-	}
-	for _, rule := range []string{"green", "recovery", "others", "urgent", "bounds", "stop", "time"} {
-		if !broken[rule] {
-			t.Errorf("the rule %q has caught no mutant", rule)
-		}
-	}
-}
+// A mutant that quotes changed code cannot be built. This test says so long before TestSimMutants runs.
+func TestMutantsQuoteTheSource(t *testing.T) { testmutant.WantQuoted(t, mutants) }

@@ -16,17 +16,12 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/httpjson"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
 
-const (
-	// reportBytesMax bounds the body of a report. A larger one is refused.
-	reportBytesMax = 4096
-	// reportCost is how many requests a report counts as, for the rate limit of an address.
-	reportCost = 10
-)
+// reportBytesMax bounds the body of a report. A larger one is refused.
+const reportBytesMax = 4096
 
 var reportReasons = []string{"picture", "text", "bot", "other"}
 
@@ -36,15 +31,17 @@ type PlayerReports struct {
 	Groups         *peoplegroups.Service
 	Registry       *people.Service
 	RegistryErrors *auth.RegistryErrors
-	Clients        *limit.Clients
 	Timeout        time.Duration // of a request
 }
 
 // Routes returns the players' routes of reports, with their whole paths.
 func (h *PlayerReports) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/api/v1/reports", Role: route.Player, Handle: h.postTileReport},
-		{Method: "POST", Path: "/api/v1/groups/{group}/reports", Role: route.Player, Handle: h.postGroupReport},
+		{Method: "POST", Path: "/api/v1/reports", Role: route.Player, Costly: true, Handle: h.postTileReport},
+		{
+			Method: "POST", Path: "/api/v1/groups/{group}/reports", Role: route.Player,
+			Costly: true, Handle: h.postGroupReport,
+		},
 	}
 }
 
@@ -61,9 +58,6 @@ type reportReader func(http.ResponseWriter, *http.Request) (board.Report, error)
 
 // addReport stores the request's report, and answers 202.
 func (h *PlayerReports) addReport(w http.ResponseWriter, r *http.Request, read reportReader) error {
-	if err := h.Clients.TakeCost(r, reportCost); err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(r.Context(), h.Timeout)
 	defer cancel()
 	report, err := read(w, r.WithContext(ctx))

@@ -33,7 +33,7 @@ type ExportQuery struct {
 	Scale  int         // png and gif: the side of a tile in pixels; 0 means 1
 	Names  bool        // export real names instead of pseudonyms, which are keyed hashes
 	Key    []byte      // the key of those hashes; random if empty
-	Public bool        // leave out what the public may not see; a gif always does
+	Public *bool       // leave out what the public may not see; nil: only from a png. A gif always leaves it out
 }
 
 const (
@@ -147,7 +147,8 @@ func (q *ExportQuery) set(name, value string) error {
 	case "names":
 		q.Names, err = strconv.ParseBool(value)
 	case "public":
-		q.Public, err = strconv.ParseBool(value)
+		q.Public = new(bool)
+		*q.Public, err = strconv.ParseBool(value)
 	default:
 		return staff.BadRequestf("unknown parameter %q", name)
 	}
@@ -159,5 +160,5 @@ func (q *ExportQuery) set(name, value string) error {
 
 func invalidParameter(name string) error {
 	return staff.BadRequestf("%s is not valid. Send format as csv, ndjson, png or gif, "+
-		"from and to in Unix milliseconds, rect as X,Y,WIDTH,HEIGHT, and names and public as 1", name)
+		"from and to in Unix milliseconds, rect as X,Y,WIDTH,HEIGHT, and names and public as 1 or 0", name)
 }

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -52,6 +53,9 @@ func (h *BlockedWords) postPreview(w http.ResponseWriter, r *http.Request) error
 		return unusableList(err)
 	}
 	parsed, err := names.ReadWords(body.Text, body.Columns)
+	if word, ok := errors.AsType[*names.LeftOutWord](err); ok {
+		return unusableList(word)
+	}
 	if err != nil {
 		return longList(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
@@ -49,16 +50,17 @@ func (h *GuestList) postParse(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return unusableList(err)
 	}
-	entries, err := list.Certain()
+	entries, err := list.EntriesByHeadings()
+	if err != nil {
+		return unusableList(err)
+	}
+	entries, err = guestlist.Guests(entries)
 	if err != nil {
 		return unusableList(err)
 	}
 	listed, err := listedNames(entries)
 	if err != nil {
 		return unusableList(err)
-	}
-	if len(listed) == 0 {
-		return unusableList(guestlist.ErrNoNames)
 	}
 	guests, err := h.nameGuests(r.Context(), listed)
 	if err != nil {
@@ -157,9 +159,13 @@ func (h *GuestList) fill(ctx context.Context, preview *GuestsPreview, entries []
 		return err
 	}
 	preview.Guests = append(preview.Guests, guests[:guestCount]...)
-	for i, guest := range guests[guestCount:] {
-		if !guest.Invited {
-			preview.LeftOut[offered[i]].Name = guest.Name
+	for i, guest := range slices.Backward(guests[guestCount:]) {
+		line := offered[i]
+		if guest.Invited { // the host has confirmed this name in an earlier list
+			preview.Guests = slices.Insert(preview.Guests, guestCount, guest)
+			preview.LeftOut = slices.Delete(preview.LeftOut, line, line+1)
+		} else {
+			preview.LeftOut[line].Name = guest.Name
 		}
 	}
 	return nil

@@ -54,7 +54,11 @@ func (n *guestNamer) namingOrder(ctx context.Context, listed []board.Name) ([]in
 		if err != nil {
 			return nil, err
 		}
-		isNameOfInvite := names.Same(board.Name(user), board.Name(name.Short())) // that name became the user's ID
+		invitedAs, err := n.registry.Invites.FirstName(ctx, user)
+		if err != nil {
+			return nil, err
+		}
+		isNameOfInvite := names.Same(board.Name(invitedAs.Short()), board.Name(name.Short()))
 		if user == "" || isNameOfInvite {
 			first = append(first, i)
 		} else {
@@ -75,7 +79,7 @@ func (n *guestNamer) name(ctx context.Context, listed board.Name) (ListedGuest, 
 		if len(n.given.Like(name)) > 0 {
 			continue
 		}
-		err = n.registry.Names.CheckFree(ctx, name)
+		err = n.registry.Invites.CheckFree(ctx, name)
 		if !errors.Is(err, board.ErrNameTaken) {
 			return ListedGuest{Listed: listed, Name: name}, err
 		}

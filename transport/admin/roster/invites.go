@@ -51,7 +51,10 @@ func (h *Invites) getInvites(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if r.URL.Query().Get("claims") == "false" {
-		invites := h.Registry.Invites.List(r.Context())
+		invites, err := h.Registry.Invites.List(r.Context())
+		if err != nil {
+			return err
+		}
 		return httpjson.Write(w, http.StatusOK, withLinks(r, h.Registry.Directory, h.Auth, invites))
 	}
 	entries, err := h.Registry.Directory.Entries(r.Context())

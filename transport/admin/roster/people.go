@@ -111,6 +111,7 @@ type personRequest struct {
 type PersonChanged struct {
 	User        board.UserID `json:"user"`                   // the name from now on, in the place of the ID
 	DisplayName board.Name   `json:"display_name,omitempty"` // the whole name, if User is only its beginning
+	NameStays   bool         `json:"name_stays,omitempty"`   // the erasure has only hidden a name
 }
 
 // readChange reads a personRequest, and finds its user. It does not check the new name.
@@ -174,7 +175,8 @@ func (h *People) postErase(w http.ResponseWriter, r *http.Request) error {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
 	h.Log.Info("player erased", "now", entry.Name, "by", change.By, "why", change.Why)
-	return httpjson.Write(w, http.StatusOK, PersonChanged{User: entry.Name})
+	nameStays := h.Registry.Erasures.KeepsName(change.User)
+	return httpjson.Write(w, http.StatusOK, PersonChanged{User: entry.Name, NameStays: nameStays})
 }
 
 // postNewLink answers POST /people/link with the person's new entry. Their old link ends, and their devices are signed

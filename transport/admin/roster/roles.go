@@ -60,7 +60,7 @@ func (h *Roles) postModerator(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return h.Auth.RegistryErrors.Problem(err)
 	}
-	h.Log.Info("role changed", "user", entry.Name, "role", entry.Role, "by", request.By, "why", request.Why)
+	h.Log.Info("role changed", "user", entry.User, "role", entry.Role, "by", request.By, "why", request.Why)
 	return httpjson.Write(w, http.StatusOK, withLink(r, h.Registry.Directory, h.Auth, entry))
 }
 

@@ -32,11 +32,13 @@ func (h *Room) Routes() []route.Route {
 type roomResponse struct {
 	Code string `json:"code"` // as "K7PQ-M2XD"; "" if newcomers need none
 	Link string `json:"link"` // the page, with the code if there is one
+	// ProjectorPass lets a projector watch the board while it is private. Only a host gets one.
+	ProjectorPass string `json:"projector_pass,omitempty"`
 }
 
 // getRoom answers GET /room.
-func (h *Room) getRoom(w http.ResponseWriter, _ *http.Request) error {
-	response := roomResponse{Link: h.PublicURL() + "/"}
+func (h *Room) getRoom(w http.ResponseWriter, r *http.Request) error {
+	response := roomResponse{Link: h.PublicURL() + "/", ProjectorPass: h.Auth.Signer().ProjectorPass(auth.IdentityOf(r))}
 	if code := h.Auth.Newcomers.RoomCode(); code != "" {
 		half := len(code) / 2
 		response.Code = code[:half] + "-" + code[half:]
@@ -59,6 +61,10 @@ func (h *Room) postRoom(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !h.Auth.Mode().HasNewcomers() {
 		return problem.New(problem.Refused, "a room code works only with --auth=open or --auth=accounts")
+	}
+	if !*body.On && h.Auth.Identifier.AccessWith(false).NeedsRoomCode() {
+		return problem.New(problem.Refused,
+			"only the room code keeps strangers out of this private board. Make the board public first")
 	}
 	if err := h.Registry.Room.Set(r.Context(), *body.On, body.By, body.Why); err != nil {
 		return h.Auth.RegistryErrors.Problem(err)

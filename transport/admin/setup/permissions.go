@@ -25,10 +25,12 @@ func checkMayChange(caller route.Caller, change *settingsChange, plan []board.Pl
 	case change.changesPlan() && !caller.Has(route.Host):
 		return problem.New(problem.Forbidden, "ask a host to change the plan")
 	}
-	var patches []json.RawMessage
 	if change.Patch != nil {
-		patches = append(patches, change.Patch)
+		if err := checkMayPatch(caller, change.Patch); err != nil {
+			return err
+		}
 	}
+	var patches []json.RawMessage
 	for _, add := range change.PlanAdd {
 		patches = append(patches, add.Patch)
 	}
@@ -41,6 +43,9 @@ func checkMayChange(caller route.Caller, change *settingsChange, plan []board.Pl
 	for _, patch := range patches {
 		if err := checkMayPatch(caller, patch); err != nil {
 			return err
+		}
+		if setsPrivate(patch) { // a plan could overrule what an operator decides later
+			return problem.New(problem.Forbidden, `ask an operator to plan a change of "private"`)
 		}
 	}
 	return nil

@@ -134,6 +134,7 @@ func decodeReplacement(current *board.Settings, encoded []byte) (board.Settings,
 		return next, problem.New(problem.BadRequest, "the plan is changed by plan_add and plan_remove")
 	}
 	next.Plan = current.Plan
+	next.PrivateByHost = current.PrivateByHost && next.Private
 	if !next.Frozen { // only a frozen board can be paused
 		next.Paused = false
 	}

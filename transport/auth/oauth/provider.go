@@ -70,6 +70,12 @@ func newProvider(c Config) *Provider {
 	return &Provider{cfg: c, client: client, slots: make(chan struct{}, callsMax), transport: transport}
 }
 
+// AdmitsAnybody reports whether any stranger can get an account that signs in. That holds for the public services,
+// unless a Discord server limits it. A provider of the kind oidc or oauth2 counts as the operator's own.
+func (p *Provider) AdmitsAnybody() bool {
+	return p.cfg.Provider != "oidc" && p.cfg.Provider != "oauth2" && p.cfg.ServerID == ""
+}
+
 // ID returns the provider's name in URLs.
 func (p *Provider) ID() string { return p.cfg.ID }
 

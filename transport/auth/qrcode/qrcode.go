@@ -3,43 +3,34 @@
 package qrcode
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 
 	"github.com/placed-board/placed/internal/qr"
 	"github.com/placed-board/placed/transport/httpjson"
-	"github.com/placed-board/placed/transport/limit"
 	"github.com/placed-board/placed/transport/problem"
-	"github.com/placed-board/placed/transport/route"
 )
 
 const (
 	// bodyBytesMax bounds the request's JSON, and textBytesMax the text in it.
 	bodyBytesMax = 1024
 	textBytesMax = 512
-	// cost is how many requests a QR code counts as, for the limit of an address.
-	cost = 50
 )
 
-// Handler returns the route's handler. It answers with the code's size in modules, and an SVG path that draws it.
-func Handler(clients *limit.Clients) route.Handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		var body struct {
-			Text string `json:"text"`
-		}
-		limitErr := clients.TakeCost(r, cost)
-		bodyErr := httpjson.Read(w, r, bodyBytesMax, &body)
-		if err := cmp.Or(limitErr, bodyErr); err != nil {
-			return err
-		}
-		if len(body.Text) > textBytesMax {
-			return problem.New(problem.TooLarge, fmt.Sprintf("send at most %d bytes of text", textBytesMax))
-		}
-		code, err := qr.New(body.Text)
-		if err != nil {
-			return problem.New(problem.BadRequest, err.Error())
-		}
-		return httpjson.Write(w, http.StatusOK, map[string]any{"size": code.Size(), "path": code.Path()})
+// Post answers with the code's size in modules, and an SVG path that draws it.
+func Post(w http.ResponseWriter, r *http.Request) error {
+	var body struct {
+		Text string `json:"text"`
 	}
+	if err := httpjson.Read(w, r, bodyBytesMax, &body); err != nil {
+		return err
+	}
+	if len(body.Text) > textBytesMax {
+		return problem.New(problem.TooLarge, fmt.Sprintf("send at most %d bytes of text", textBytesMax))
+	}
+	code, err := qr.New(body.Text)
+	if err != nil {
+		return problem.New(problem.BadRequest, err.Error())
+	}
+	return httpjson.Write(w, http.StatusOK, map[string]any{"size": code.Size(), "path": code.Path()})
 }

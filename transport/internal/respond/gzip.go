@@ -46,7 +46,7 @@ func compressAt(level int, body []byte) ([]byte, error) {
 	if err := gz.Close(); err != nil {
 		return nil, err
 	}
-	return out.Bytes(), nil
+	return bytes.Clone(out.Bytes()), nil // the buffer may be twice as large, and callers keep the result
 }
 
 // AcceptsGzip reports whether the client takes gzip (RFC 9110, 12.5.3).

@@ -10,6 +10,9 @@ import (
 const (
 	// CacheForever is for a response that never changes.
 	CacheForever = "public, max-age=31536000, immutable"
+	// CacheUntilRemoved is for a response that never changes, but may be removed or turn private, such as a logo.
+	// A browser keeps its own copy. A shared cache asks again after a minute.
+	CacheUntilRemoved = "public, max-age=31536000, s-maxage=60, immutable"
 	// CacheSlow is for a response that is slow to compute, such as a past board. Package slowcache keeps it for
 	// another four seconds, so a rollback reaches visitors within ten.
 	CacheSlow = "public, max-age=4"

@@ -21,6 +21,8 @@ const (
 	EntriesMax = 24
 	// unsettledTTL is the lifetime of a response that may still change.
 	unsettledTTL = 4 * time.Second
+	// addressesQueued is how many addresses it takes to fill the queue. So one address cannot lock out the others.
+	addressesQueued = 2
 	// computeTimeout ends the context of one computation.
 	computeTimeout = 2 * time.Minute
 )
@@ -30,7 +32,8 @@ var ErrBusy = errors.New("transport: busy computing other responses")
 
 // Config holds the bounds of a Cache.
 type Config struct {
-	// QueueMax is how many computations may wait for the running one. Further requests get ErrBusy.
+	// QueueMax is how many computations of one address may wait for its first one. Its further requests get ErrBusy.
+	// The whole queue holds those of addressesQueued addresses.
 	QueueMax int
 	// BytesMax optionally bounds the size of the cached responses.
 	// Beyond it, the least recently used ones are evicted, but never the newest.
@@ -38,8 +41,8 @@ type Config struct {
 
 	// Timeout is how long Await and Serve wait for a response.
 	Timeout time.Duration
-	// Clients has the rate limits that Serve applies.
-	Clients *limit.Clients
+	// Meter charges the computations that Await and Serve start.
+	Meter *limit.Meter
 }
 
 // Response is the result of a computation. Only Body is required. Nobody may change its bytes.
@@ -58,8 +61,9 @@ type ComputeFunc func(context.Context) (Response, error)
 
 // entry is a response that is cached, being computed, or waiting for its turn.
 type entry[K comparable] struct {
-	key  K
-	done chan struct{} // closed when the fields below are final
+	key   K
+	payer limit.Payer
+	done  chan struct{} // closed when the fields below are final
 
 	response   Response
 	err        error
@@ -97,8 +101,13 @@ type Cache[K comparable] struct {
 func New[K comparable](cfg Config) *Cache[K] { return &Cache[K]{cfg: cfg} }
 
 // Get returns a cached response, or computes it. The error is that of compute or ctx, or ErrBusy.
+// Nobody pays for the computation, so visitors must not be able to choose among many keys.
 func (c *Cache[K]) Get(ctx context.Context, key K, compute ComputeFunc) (Response, error) {
-	e, err := c.findOrStart(key, compute)
+	return c.get(ctx, key, limit.Payer{}, compute)
+}
+
+func (c *Cache[K]) get(ctx context.Context, key K, payer limit.Payer, compute ComputeFunc) (Response, error) {
+	e, err := c.findOrStart(key, payer, compute)
 	if err != nil {
 		return Response{}, err
 	}
@@ -111,8 +120,8 @@ func (c *Cache[K]) Get(ctx context.Context, key K, compute ComputeFunc) (Respons
 }
 
 // findOrStart returns the entry of a key, and marks it as the most recently used.
-// If there is none, or only a stale one, it starts a computation.
-func (c *Cache[K]) findOrStart(key K, compute ComputeFunc) (*entry[K], error) {
+// If there is none, or only a stale one, it starts a computation, if the payer has the budget.
+func (c *Cache[K]) findOrStart(key K, payer limit.Payer, compute ComputeFunc) (*entry[K], error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	i := slices.IndexFunc(c.entries, func(e *entry[K]) bool { return e.key == key })
@@ -124,14 +133,29 @@ func (c *Cache[K]) findOrStart(key K, compute ComputeFunc) (*entry[K], error) {
 			return found, nil
 		}
 	}
-	if c.pending > c.cfg.QueueMax {
+	if err := payer.Admit(); err != nil {
+		return nil, err
+	}
+	if !c.hasRoomFor(payer) {
 		return nil, ErrBusy
 	}
 	c.pending++
-	started := &entry[K]{key: key, done: make(chan struct{})}
+	started := &entry[K]{key: key, payer: payer, done: make(chan struct{})}
 	c.entries = append(c.entries, started)
 	go c.fill(started, compute)
 	return started, nil
+}
+
+// hasRoomFor reports whether the queue takes another computation of a payer. The caller holds mu.
+func (c *Cache[K]) hasRoomFor(payer limit.Payer) bool {
+	own := 0
+	for _, e := range c.entries {
+		if e.payer == payer && !e.isDone() {
+			own++
+		}
+	}
+	ownMax := 1 + c.cfg.QueueMax
+	return own < ownMax && c.pending < addressesQueued*ownMax
 }
 
 // fill waits for its turn, and computes the response of an entry.
@@ -140,6 +164,7 @@ func (c *Cache[K]) fill(e *entry[K], compute ComputeFunc) {
 	defer c.running.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), computeTimeout)
 	defer cancel()
+	endWork := e.payer.Begin()
 	e.err = worker.Catch(func() (err error) { // a panic becomes an error
 		e.response, err = compute(ctx)
 		return err
@@ -147,6 +172,7 @@ func (c *Cache[K]) fill(e *entry[K], compute ComputeFunc) {
 	if !e.response.SkipGzip {
 		e.response.Gzipped = respond.CompressIfSmaller(e.response.Body)
 	}
+	endWork()
 
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -3,8 +3,17 @@ package slowcache
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"net/http"
 	"sync/atomic"
 	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/counters"
+	"github.com/placed-board/placed/transport/limit"
 )
 
 func TestSlowCacheKeepsWithinItsBytes(t *testing.T) {
@@ -54,5 +63,34 @@ func TestQueueAndEntriesAreBounded(t *testing.T) {
 	defer cache.mu.Unlock()
 	if len(cache.entries) != EntriesMax || computed.Load() != 2*EntriesMax {
 		t.Errorf("%d responses are kept, %d were computed", len(cache.entries), computed.Load())
+	}
+}
+
+// One address that fills its part of the queue must not make the cache busy for everybody else.
+func TestOneAddressCannotFillTheQueue(t *testing.T) {
+	settings := func() board.SettingsRecord { return board.SettingsRecord{} }
+	set := &counters.Set{Registry: prometheus.NewRegistry()}
+	clients := limit.NewClients(limit.Config{}, settings, nil, slog.New(slog.DiscardHandler), set)
+	meter := limit.NewMeter(clients, func() time.Duration { return 0 }, func(*http.Request) bool { return false })
+	cache := New[int](Config{QueueMax: 1})
+	compute := func(context.Context) (Response, error) {
+		<-t.Context().Done()
+		return Response{}, nil
+	}
+	for key, c := range []struct {
+		address string
+		want    error
+	}{
+		{"192.0.2.1", nil},
+		{"192.0.2.1", nil},
+		{"192.0.2.1", ErrBusy},
+		{"192.0.2.2", nil},
+		{"192.0.2.3", nil},
+		{"192.0.2.4", ErrBusy},
+	} {
+		payer := meter.PayerOf(&http.Request{RemoteAddr: c.address + ":1"})
+		if _, err := cache.findOrStart(key, payer, compute); !errors.Is(err, c.want) {
+			t.Errorf("request %d, from %s: got %v, want %v", key, c.address, err, c.want)
+		}
 	}
 }

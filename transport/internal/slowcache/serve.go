@@ -11,21 +11,14 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-const (
-	// Cost is how many requests a slow response counts as, for the rate limit of an address.
-	Cost = 20
-	// RetryMs is how long a client that gets "busy" should wait.
-	RetryMs = 2000
-)
+// RetryMs is how long a client that gets "busy" should wait.
+const RetryMs = 2000
 
 // ErrNotLoaded is for a computation that needs the board while that is still loading. The client gets "loading".
 var ErrNotLoaded = errors.New("transport: the board is not loaded")
 
-// Serve answers with a cached response, or computes it. It counts the request as Cost.
+// Serve answers with a cached response, or computes it.
 func (c *Cache[K]) Serve(w http.ResponseWriter, r *http.Request, key K, mediaType string, compute ComputeFunc) error {
-	if err := c.cfg.Clients.TakeCost(r, Cost); err != nil {
-		return err
-	}
 	response, err := c.Await(r, key, compute)
 	if err != nil {
 		return err
@@ -37,10 +30,11 @@ func (c *Cache[K]) Serve(w http.ResponseWriter, r *http.Request, key K, mediaTyp
 }
 
 // Await is Get for a request. It waits at most Config.Timeout, and its error is a problem.
+// The address that starts a computation pays for it. A response that is cached or under way is free.
 func (c *Cache[K]) Await(r *http.Request, key K, compute ComputeFunc) (Response, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), c.cfg.Timeout)
 	defer cancel()
-	response, err := c.Get(ctx, key, compute)
+	response, err := c.get(ctx, key, c.cfg.Meter.PayerOf(r), compute)
 	if err == nil {
 		return response, nil
 	}

@@ -250,11 +250,12 @@ export class Session {
       return;
     }
     // The wait is random between 0 and maxMs, so that pages that lose a node together do not return together. maxMs
-    // grows with the crowd, except for a page that has a tile to place.
+    // grows with the crowd, except for a page that has a tile to place. It doubles with each failure, so that a long
+    // outage does not end in a stampede.
     // `armed` is the newest placement in the queue, so it is null only if the queue is empty.
     const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
     const crowdMs = placing ? 0 : this.#online * SPREAD_MS_PER_PERSON;
-    let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE * 2 ** this.#attempts));
+    let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE) * 2 ** this.#attempts);
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
     const ms = maxMs * this.#deps.random();

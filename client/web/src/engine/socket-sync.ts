@@ -1,10 +1,10 @@
 // Keeps the board in sync over a websocket (docs/protocol.md, section 8). SocketSync subscribes, buffers frames while
-// it downloads the board, and requests repairs for chunks that fall behind (board.ts). After a reconnect to the same
-// node it resumes: it asks only for the frames that it has missed. The node resumes only subscriptions to the whole
-// board. For any other subscription, it answers with an ordinary Base.
+// it downloads the board, and requests repairs for chunks that fall behind (board.ts). After a reconnect it resumes:
+// it asks only for the frames that it has missed. The same node finds them by their tick, and another node by their
+// age. A node resumes only subscriptions to the whole board. For any other, it answers with an ordinary Base.
 
 import { sameRect, type ChunkRect } from "../protocol/grid.ts";
-import { sameWord } from "../protocol/hash.ts";
+import { sameWord, ZERO_WORD } from "../protocol/hash.ts";
 import * as wire from "../protocol/wire.ts";
 import { Audit } from "./audit.ts";
 import type { Board } from "./board.ts";
@@ -31,6 +31,7 @@ export class SocketSync implements Sync {
   #whole = false; // the subscription is for the whole board
   #completeTick: number | null = null; // the last tick whose frames have all arrived; null if a resume is impossible
   #newestTick = 0; // the tick of the newest frame; more frames of this tick may follow
+  #heardMs = 0; // when the last message about the board arrived
   #resuming = false; // the subscription under way is a resume
   #fetchID = 0; // identifies the current fetch; results of older ones are ignored
   #fetchFailures = 0; // consecutive
@@ -49,10 +50,13 @@ export class SocketSync implements Sync {
     // The incarnation identifies one run of a node. Ticks mean nothing to another run.
     const sameNode = this.#hello !== null && sameWord(this.#hello.incarnation, incarnation);
     const sameBoard = this.#board.loaded && sameRect(scope, this.#board.scope);
-    const resumes = sameNode && sameBoard && this.#completeTick !== null;
     this.#hello = hello;
     this.#board.scope = scope;
-    this.#subscribe(whole, resumes ? { epoch, incarnation, tick: this.#completeTick! } : null);
+    if (!sameBoard || this.#completeTick === null) return this.#subscribe(whole, /* resume */ null);
+    if (sameNode) return this.#subscribe(whole, { epoch, incarnation, tick: this.#completeTick });
+    this.#completeTick = null; // a tick of the previous node
+    const missedMs = Math.ceil(this.#deps.clock.now() - this.#heardMs);
+    this.#subscribe(whole, { epoch, incarnation: ZERO_WORD, tick: missedMs });
   }
 
   follow(scope: ChunkRect, whole: boolean): void {
@@ -76,6 +80,7 @@ export class SocketSync implements Sync {
   }
 
   receive(m: wire.Base | wire.Frame | wire.ChunkHashes): void {
+    this.#heardMs = this.#deps.clock.now();
     if (m.type === "base") return this.#onBase(m);
     if (m.type === "frame") return this.#onFrame(m);
     const compared = this.audit.receiveHashes(m);
@@ -84,6 +89,7 @@ export class SocketSync implements Sync {
 
   heartbeat(m: wire.Heartbeat): void {
     if (!this.subscribed) return;
+    this.#heardMs = this.#deps.clock.now();
     this.#completeTick = Math.max(this.#completeTick ?? 0, m.tick);
     if (this.#board.loaded && this.#board.behindCount() === 0) this.audit.heartbeat(m);
   }

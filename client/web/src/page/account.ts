@@ -11,8 +11,8 @@ import { isNamed, userWords } from "./base/words.ts";
 import { loadFeature, type AccountPage, type Change } from "./features.ts";
 import { askedToPoll, tellTabs } from "./watcher.ts";
 
-/** A personal link, a room code, or the result of signing in at a provider. */
-const SIGN_IN_LINK = /^#(invite|room|name|sign-in)=/;
+/** A personal link, a room code, a projector's pass, or the result of signing in at a provider. */
+const SIGN_IN_LINK = /^#(invite|room|pass|name|sign-in)=/;
 
 /** Where a tab tells the others that they have to stay disconnected. */
 const HOLD_KEY = "placed.hold";
@@ -24,12 +24,14 @@ const JOIN_MS_MAX = 15_000;
 
 /** What the account button needs of the page. */
 export interface AccountHost {
-  /** Reconnects after signing in or out. */
+  /** Reconnects after signing in. */
   changed(change?: Change): void;
   /** Disconnects until changed is called. */
   hold(): void;
   /** The dialog opens. It may find a user of whom a session that polls knows nothing. */
   opening(): void;
+  /** Ends the player's time in this browser (leaving.ts). */
+  leave(notice?: string): Promise<never>;
   toast(text: string): void;
 }
 
@@ -61,8 +63,7 @@ export class Account {
     window.addEventListener("hashchange", (e) => this.#follow(new URL(e.newURL).hash));
     window.addEventListener("storage", (e) => {
       if (e.key !== HOLD_KEY || e.newValue === null) return;
-      const { held, change } = JSON.parse(e.newValue) as { held: boolean; change?: Change };
-      this.#setHeld(held, change);
+      this.#setHeld((JSON.parse(e.newValue) as { held: boolean }).held);
     });
   }
 
@@ -142,26 +143,18 @@ export class Account {
    * The server closes the user's sessions before its answer arrives. A tab that reconnected then would send the old cookie, and the
    * refusal would delete the new one. So all tabs of this browser stay disconnected until the answer is in.
    */
-  async #disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T> {
-    const setHeldInAllTabs = (held: boolean, change?: Change) => {
-      saveObject(HOLD_KEY, { held, change, atMs: Date.now() }); // only a new value fires the event
-      this.#setHeld(held, change);
+  #disconnected<T>(request: () => Promise<T>): Promise<T> {
+    const setHeldInAllTabs = (held: boolean) => {
+      saveObject(HOLD_KEY, { held, atMs: Date.now() }); // only a new value fires the event
+      this.#setHeld(held);
     };
     setHeldInAllTabs(true);
-    try {
-      const answer = await request();
-      setHeldInAllTabs(false, change);
-      return answer;
-    } catch (err) {
-      setHeldInAllTabs(false);
-      throw err;
-    }
+    return request().finally(() => setHeldInAllTabs(false));
   }
 
-  #setHeld(held: boolean, change?: Change): void {
+  #setHeld(held: boolean): void {
     clearTimeout(this.#holdTimer);
-    this.#changing = change === "erased";
-    if (!held) return this.#page.changed(change);
+    if (!held) return this.#page.changed();
     this.#page.hold();
     this.#holdTimer = window.setTimeout(() => this.#page.changed(), HOLD_MS_MAX);
   }
@@ -173,7 +166,9 @@ export class Account {
   }
 
   open(hash = ""): void {
-    const page: AccountPage = { ...this.#page, changed: (change) => this.#changed(change), disconnected: (request, change) => this.#disconnected(request, change) };
+    const page: AccountPage = {
+      ...this.#page, changed: (change) => this.#changed(change), disconnected: (request) => this.#disconnected(request),
+    };
     this.#queue = this.#queue
       .then(() => this.#page.opening())
       .then(() => loadFeature("account"))

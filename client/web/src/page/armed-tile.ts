@@ -39,18 +39,12 @@ export class ArmedTile {
     });
     // Sending tiles on a later visit would surprise the player, so that visit only offers the first.
     window.addEventListener("pagehide", () => {
-      if (session.armed === null) return;
+      if (session.armed === null || session.keptParked) return; // a held page's player may have left
       const [first, ...rest] = session.queue;
       // The deadline is passed on, because a page that started without its style reloads once more.
       saveObject(KEY, { ...first, rest, user: session.user, requeueUntilMs });
       session.disarmAll();
     });
-  }
-
-  /** Cancels the waiting tiles, and removes the one that an earlier visit has stored. */
-  forget(): void {
-    this.#page.session.disarmAll();
-    saveObject(KEY, {});
   }
 
   /** After a reload for another build, queues the saved tiles again as soon as the session can take them. */

@@ -1,6 +1,7 @@
 // Features are the parts of the page that load on first use. Each is a folder in src/features, with index.ts, style.css and texts.json.
 
 import { loadFile } from "../engine/scripts.ts";
+import type { BoardView, Snapshot } from "../engine/snapshot.ts";
 import type { Point } from "../protocol/grid.ts";
 import type { Area, Settings } from "../protocol/settings.ts";
 import type { Groups, GroupVersion } from "../protocol/wire.ts";
@@ -31,7 +32,11 @@ export interface Features {
   about: { prepareAbout(settings: Settings): Promise<(beforeTile: boolean) => Promise<boolean>> };
   account: {
     open(page: AccountPage, hash: string): Promise<void>;
-    gate(session: { hold(): void; connect(): void }, account: { open(hash?: string): void }): Promise<void>;
+    gate(
+      session: { hold(): void; connect(): void },
+      account: { open(hash?: string): void },
+      dropBoard: () => Promise<void>,
+    ): Promise<void>;
   };
   action: { Action: new (page: PageParts) => ActionHandle };
   celebration: { celebrate(page: PageParts, name: string, area: Area): void };
@@ -49,6 +54,10 @@ export interface Features {
   offers: { showOffer(offer: Offer, accept: (() => void) | null): void };
   rankings: { openRankings(page: PageParts): void };
   report: { openReport(tile: Point, ui: UI): void };
+  "saved-board": {
+    storeBoard(board: BoardView, settings: Settings, atMs: number): Promise<void>;
+    loadBoard(): Promise<StoredBoard | null>;
+  };
   settings: {
     openSettings(host: SettingsHost): void;
     /** The sound or notification that says that the player's turns are ready. */
@@ -60,18 +69,20 @@ export interface Features {
   stream: { startStream(page: PageParts): void };
   templates: { Templates: new (page: PageParts, settings: Settings) => TemplateTools };
   "tile-story": StoryFeature;
-  "user-history": { UserHistory: new (stage: Stage, palette: Palette, goTo: (tile: Point) => void) => UserHistoryCard };
+  "user-history": { UserHistory: new (page: PageParts, goTo: (tile: Point) => void) => UserHistoryCard };
 }
 
-/** "named": an anonymous player has chosen a name, and keeps their things. "erased": the player is gone. */
-export type Change = "named" | "erased";
+/** "named": an anonymous player has chosen a name, and keeps their things. */
+export type Change = "named";
 
 /** What the account dialog needs of the page. */
 export interface AccountPage {
-  /** Reconnects after signing in or out. */
+  /** Reconnects after signing in. */
   changed(change?: Change): void;
-  /** Runs a request that ends the current cookie, and then reconnects. change applies if it succeeds. */
-  disconnected<T>(request: () => Promise<T>, change?: Change): Promise<T>;
+  /** Runs a request that ends the current cookie, and then reconnects. */
+  disconnected<T>(request: () => Promise<T>): Promise<T>;
+  /** Ends the player's time in this browser, and reloads all tabs. This one then shows the notice. */
+  leave(notice?: string): Promise<never>;
   toast(text: string): void;
 }
 
@@ -148,6 +159,13 @@ export interface UserHistoryCard {
   open(user: string): void;
   /** Returns whether it was open. */
   close(): boolean;
+}
+
+/** The board that the browser has saved. */
+export interface StoredBoard {
+  readonly settings: Settings;
+  readonly atMs: number; // when it was live last, Unix milliseconds
+  readonly board: Snapshot;
 }
 
 /** What the dialog with the settings needs of the page. */

@@ -60,11 +60,6 @@ export class FirstView {
     saveObject(KEY, { epoch: this.#epoch, x, y });
   }
 
-  /** Removes that tile from the browser's storage. */
-  forget(): void {
-    saveObject(KEY, {});
-  }
-
   /** Call this when a chunk of the live board has changed. */
   changed(chunk: number): void {
     if (this.#firstTiles === null) return;

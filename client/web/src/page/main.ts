@@ -20,7 +20,6 @@ import { UI } from "./base/ui.ts";
 import { refusalWords } from "./base/words.ts";
 import { isCompact, isStream } from "./board/address.ts";
 import { Countdowns } from "./board/countdowns.ts";
-import { OfflineBoard } from "./board/offline-board.ts";
 import { Palette } from "./board/palette.ts";
 import { Placing } from "./board/placing.ts";
 import { RemoteSession } from "./board/remote.ts";
@@ -33,9 +32,11 @@ import { EventInfo } from "./event-info.ts";
 import { loadFeature, type PageParts, type UserHistoryCard } from "./features.ts";
 import { FirstView } from "./first-view.ts";
 import { HistoryLoader } from "./history-loader.ts";
+import { deleteSavedBoard, Leaving } from "./leaving.ts";
 import { Menu } from "./menu.ts";
 import { NextStep } from "./next-step.ts";
 import { Offers } from "./offers.ts";
+import { OfflineBoard } from "./offline-board.ts";
 import { prepareForOutages } from "./outages.ts";
 import { Player } from "./player.ts";
 import { Preferences } from "./preferences.ts";
@@ -59,6 +60,7 @@ class Page {
   readonly #templates: TemplateLoader;
   readonly #history: HistoryLoader;
   #userHistory: UserHistoryCard | undefined; // loads on first use
+  readonly #leaving: Leaving;
   readonly #player: Player;
   readonly #status: ConnectionStatus;
   readonly #nextStep: NextStep;
@@ -82,13 +84,13 @@ class Page {
     this.#palette = parts.palette;
     this.#ui = parts.ui;
     this.#placing = parts.placing;
+    this.#leaving = new Leaving(parts);
     this.#history = new HistoryLoader(parts, (on) => {
       this.#setSnapshotShown(on);
       this.#showState();
     });
-    this.#player = new Player({ ...parts, history: this.#history, setCompleteHistories }, {
+    this.#player = new Player({ ...parts, history: this.#history, setCompleteHistories }, this.#leaving, {
       held: () => this.#onUser(),
-      erased: () => this.#forgetUser(),
     });
     this.#viewChosen = cameByLink() || isStream(location.href); // Player has removed a sign-in link from the address
     this.#status = new ConnectionStatus(parts, {
@@ -118,7 +120,6 @@ class Page {
       },
       ready: (text) => this.#preferences.ring(text),
     });
-    // Created before Presence, so that it saves the board before the connection closes.
     this.#offline = new OfflineBoard(this.#session, this.#stage, (stored) => {
       if (stored !== null && this.#session.settings === null) this.#applySettings(stored.settings);
       this.#setSnapshotShown(stored !== null);
@@ -199,7 +200,7 @@ class Page {
 
   #openUserHistory(user: string): void {
     loadFeature("user-history").then(({ UserHistory }) => {
-      this.#userHistory ??= new UserHistory(this.#stage, this.#palette, (tile) => this.#goTo(tile));
+      this.#userHistory ??= new UserHistory(this.#parts, (tile) => this.#goTo(tile));
       this.#userHistory.open(user);
     }, () => this.#ui.toast(t("error.unreachable")));
   }
@@ -218,7 +219,6 @@ class Page {
         return this.#onRenamed(event.former);
       case "online":
         this.#status.setOnline(event.people);
-        this.#results.people = event.people;
         document.documentElement.dataset["divergences"] = String(this.#session.divergences);
         return;
       case "groups":
@@ -280,6 +280,7 @@ class Page {
   #onSettings(s: Settings): void {
     // Only the node's settings open a projector's curtain. Those of a saved board may be out of date.
     document.documentElement.toggleAttribute("data-curtain", s.curtain);
+    if (s.private) void deleteSavedBoard();
     this.#applySettings(s);
     this.#results.setSettings(s);
     this.#onUser();
@@ -314,18 +315,10 @@ class Page {
   }
 
   #onRenamed(former: string): void {
-    if (isErased(this.#session.user)) return this.#forgetUser(); // a provider or a proxy keeps an erased user signed in
+    // A provider or a proxy keeps an erased user signed in.
+    if (isErased(this.#session.user)) return void this.#leaving.leave();
     this.#visits.renamed(former);
     void this.#player.account.renamed(former, this.#session.user);
-  }
-
-  /** The user was erased. Their name leaves the browser's storage and the open cards. */
-  #forgetUser(): void {
-    this.#visits.forget();
-    this.#armedTile.forget();
-    this.#firstView.forget();
-    this.#userHistory?.close();
-    this.#placing.select(null);
   }
 
   #showPending(): void {

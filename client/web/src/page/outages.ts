@@ -1,4 +1,4 @@
-// Prepares the page for a time without the server. board/offline-board.ts saves the board for it.
+// Prepares the page for a time without the server. offline-board.ts saves the board for it.
 
 import { loadFeature } from "./features.ts";
 

@@ -3,25 +3,24 @@
 import { Account } from "./account.ts";
 import { isConnected } from "./base/words.ts";
 import { loadFeature, type Change, type DeskPage } from "./features.ts";
+import type { Leaving } from "./leaving.ts";
 import { Moderation } from "./moderation.ts";
 
 export interface PlayerEvents {
   /** The session has disconnected, because the user's cookie is about to change. */
   held(): void;
-  /** The user was erased. */
-  erased(): void;
 }
 
 export class Player {
   readonly account: Account;
   readonly #page: DeskPage;
-  readonly #events: PlayerEvents;
+  readonly #leaving: Leaving;
   readonly #moderation: Moderation;
 
-  constructor(page: DeskPage, events: PlayerEvents) {
+  constructor(page: DeskPage, leaving: Leaving, events: PlayerEvents) {
     const { session, ui } = page;
     this.#page = page;
-    this.#events = events;
+    this.#leaving = leaving;
     this.#moderation = new Moderation(page);
     this.account = new Account({
       changed: (change) => this.#reconnect(change),
@@ -30,6 +29,7 @@ export class Player {
         session.hold();
         events.held();
       },
+      leave: (notice) => leaving.leave(notice),
       toast: (text) => ui.toast(text),
     });
     session.join = async () => (this.account.guest ? this.account.join() : undefined);
@@ -56,13 +56,13 @@ export class Player {
   showGateIfDue(): void {
     const { session } = this.#page;
     if (!("signedOut" in session.state)) return;
-    loadFeature("account").then((feature) => feature.gate(session, this.account)).catch(() => {});
+    const dropBoard = () => this.#leaving.dropBoard();
+    loadFeature("account").then((feature) => feature.gate(session, this.account, dropBoard)).catch(() => {});
   }
 
   #reconnect(change?: Change): void {
     const { session } = this.#page;
     if (change === "named") session.expectRename();
-    if (change === "erased") this.#events.erased();
     this.#moderation.show(""); // the role may change while the name stays
     session.connect();
   }

@@ -16,9 +16,6 @@ const LEAD_MS = 30_000 + Math.random() * 60_000;
 const CHECK_MS = 5000;
 
 export class Results {
-  /** The number of people online. */
-  people = 0;
-
   readonly #page: PageParts;
   readonly #button = element("rankings-open", HTMLButtonElement);
   #settings: Settings | null = null;
@@ -41,7 +38,7 @@ export class Results {
 
   /** Takes the node's settings. Those of a saved board do not tell a pause from an ending. */
   setSettings(s: Settings): void {
-    const waitMs = (Math.random() * this.people) / PAGES_PER_MS;
+    const waitMs = (Math.random() * this.#page.session.people) / PAGES_PER_MS;
     noticeGrowth(this.#page, this.#settings, s, waitMs);
     clearTimeout(this.#endTimer);
     if (s.endsMs > 0) this.#awaitEnd(s.endsMs, waitMs);
@@ -64,7 +61,7 @@ export class Results {
   }
 
   #loadEnding(afterMs: number): void {
-    const { people } = this;
+    const { people } = this.#page.session;
     this.#timer = window.setTimeout(() => loadFeature("ending").then(
       ({ Ending }) => this.#ended && (this.#ending ??= new Ending(this.#page, people)),
       () => this.#ended && this.#loadEnding(RETRY_MS),

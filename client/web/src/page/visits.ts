@@ -66,12 +66,6 @@ export class Visits {
     if (last.user === former) saveObject(KEY, { ...last, user: this.#user });
   }
 
-  /** Removes what the browser has stored about the player. */
-  forget(): void {
-    saveObject(KEY, {});
-    this.card?.close();
-  }
-
   #leave(): void {
     if (this.#present && lastVisit().user === this.#user) this.#record();
     this.#present = false;

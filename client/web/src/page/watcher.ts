@@ -7,7 +7,7 @@ import type { RemoteSession } from "./board/remote.ts";
 /** Where a tab tells the others about a tile or a sign-in. The page cannot see its session cookie, so the entry also shows that it may have one. */
 const KEY = "placed.player";
 
-/** Without a tile, somebody may have signed in or out. */
+/** Without a tile, somebody has signed in. */
 interface News {
   readonly tile?: Point; // the user has placed it
   readonly named?: boolean; // the same player has chosen a name
@@ -21,10 +21,11 @@ export function startSession(session: RemoteSession, prefs: Prefs, placedElsewhe
   // The node sets a readable cookie of the same name beside the session cookie. It remains when Safari deletes the storage.
   session.start(askedToPoll(), !askedToPoll() || document.cookie.includes(KEY) || prefs.hasPlaced || loadObject(KEY, { atMs: 0 }).atMs > 0);
   window.addEventListener("storage", (e) => {
-    if (e.key !== KEY || e.newValue === null || !session.polling || session.keptParked) return;
+    if (e.key !== KEY || e.newValue === null || session.keptParked) return;
     const { tile, named } = JSON.parse(e.newValue) as News;
     if (named) session.expectRename();
-    if (tile === undefined) return session.connect();
+    if (tile === undefined) return session.connect(); // a websocket too would keep its former user
+    if (!session.polling) return;
     session.checkUser();
     placedElsewhere(tile);
   });

@@ -98,6 +98,7 @@ export type SettingRulesID = string;
 export type SettingLinksID = string;
 export type SettingLogoID = string;
 export type SettingBlockedWordsID = string;
+export type SettingPrivate = boolean;
 export type SettingInvitesOnly = boolean;
 export type SettingCaptcha = boolean;
 export type SettingRankingsOff = boolean;
@@ -130,6 +131,8 @@ export type Settings = {
     readonly curtain?: SettingCurtain;
     readonly projector_names_off?: SettingProjectorNamesOff;
     readonly polling?: SettingPolling;
+    /** @description Only people who are signed in see the board. */
+    readonly private?: boolean;
     readonly groups_off?: SettingGroupsOff;
     readonly pinned_group?: SettingPinnedGroup;
     readonly open_area?: SettingOpenArea;
@@ -174,8 +177,9 @@ export type SettingsRecord = {
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
     readonly players_per_address?: SettingPlayersPerAddress;
-    /** @description Only people who are signed in see the board. */
-    readonly private?: boolean;
+    readonly private?: SettingPrivate;
+    /** @description A host has made the board private, and so may publish it. Read-only. */
+    readonly private_by_host?: boolean;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
@@ -215,8 +219,7 @@ export type SettingsPatch = {
     readonly requests_per_second?: AddressLimit;
     readonly sign_ins_per_hour?: AddressLimit;
     readonly players_per_address?: SettingPlayersPerAddress;
-    /** @description Only people who are signed in see the board. */
-    readonly private?: boolean;
+    readonly private?: SettingPrivate;
     /** @description With open sign-in, a name belongs to whoever takes it first. */
     readonly keep_names?: boolean;
     /** @description How long a new identity waits before its first tile. */
@@ -287,7 +290,7 @@ export type PastedTable = {
 };
 export type PastedGuests = {
     readonly text: string;
-    /** @description The columns of a table. Without it, the headings decide. If they do not, no column is chosen. */
+    /** @description The columns of a table. Without it, the headings in the first line decide. If they do not, no column is chosen. */
     readonly columns?: readonly PastedColumn[];
 };
 export type GuestsPreview = {
@@ -349,7 +352,7 @@ export type LeftOutWord = {
     readonly line: number;
     readonly text: string;
     /** @enum {string} */
-    readonly reason: "heading" | "long" | "not_a_word";
+    readonly reason: "heading" | "long" | "not_a_word" | "syntax";
 };
 export type BlockedName = {
     /** @enum {string} */
@@ -629,6 +632,8 @@ export type Job = {
     readonly undoes?: string;
     /** @description For a stamp, the ID under which its colours are stored. */
     readonly stamp?: string;
+    /** @description A stamp has left out tiles outside the open area. The job runs again when they open, unless it is undone or its event has ended. */
+    readonly waits?: boolean;
     readonly at_ms: number;
     /** @description The number of the event that this clear ends. Nothing can undo it. */
     readonly ends_event?: number;
@@ -765,7 +770,7 @@ export type Crowd = {
     readonly more: boolean;
     /** @description For a network, how many of its people are left out, because they have reported the tile or repaired the picture. */
     readonly spared?: number;
-    /** @description For a network, how many people have painted on the board since then. Otherwise 0. */
+    /** @description For a network, how many people have painted on the board since then, until at most three hours after the placement. Otherwise 0. */
     readonly painters: number;
     readonly group?: PainterGroup;
 };

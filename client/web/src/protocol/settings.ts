@@ -39,6 +39,7 @@ export interface Settings {
   readonly groupsOff: boolean;
   readonly curtain: boolean; // projectors hide the board
   readonly projectorNamesOff: boolean;
+  readonly private: boolean; // only players may see the board, so the browser must not save it
   readonly polling: boolean; // the operator asks pages to poll
   readonly loading: boolean; // an import or a restore fills the board: no placements yet
 }
@@ -89,6 +90,7 @@ export function parseSettings(json: unknown): Settings {
     groupsOff: s["groups_off"] === true,
     curtain: s["curtain"] === true,
     projectorNamesOff: s["projector_names_off"] === true,
+    private: s["private"] === true,
     polling: s["polling"] === true,
     loading: s["state"] === "loading",
   };

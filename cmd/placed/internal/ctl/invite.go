@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -29,6 +28,7 @@ type inviteCommand struct {
 type inviteCreate struct {
 	Count     int           `arg:"" optional:"" help:"Number of unnamed invites. Each guest chooses a name at first use."`
 	NamesFrom string        `env:"-" type:"existingfile" help:"A file of names: one per line, or a CSV file with the heading \"name\". Each gets an invite."`
+	AsWritten bool          `env:"-" name:"names-as-written" help:"Accept names with an @, many digits or a bullet."`
 	ValidFor  time.Duration `env:"-" help:"How long the links work, such as 48h (default: no expiry)."`
 	Why       string        `env:"-" help:"Note to store with the invites."`
 	Force     bool          `env:"-" help:"Overwrite existing files. To get all links in one file, use invite list --html."`
@@ -40,14 +40,11 @@ func (c *inviteCreate) Run(ctx context.Context, root *Command, s *terminal.Strea
 	if c.NamesFrom != "" && c.Count != 0 {
 		return terminal.Usagef("give a number or --names-from, not both")
 	}
-	file, err := parse.NamesFile(c.NamesFrom)
+	guests, err := parse.NamesFile(c.NamesFrom, c.AsWritten)
 	if err != nil {
 		return terminal.UsageError(err)
 	}
-	if len(file.LeftOut) > 0 {
-		fmt.Fprintf(s.Err, "These lines of %s get no invite:\n  %s\n", c.NamesFrom, strings.Join(file.LeftOut, "\n  "))
-	}
-	guests, count := file.Names, c.Count
+	count := c.Count
 	switch {
 	case c.ValidFor < 0:
 		return terminal.Usagef("--valid-for %v is not in the future", c.ValidFor)

@@ -66,6 +66,9 @@ func printStartedJob(w *tabwriter.Writer, j board.Job) {
 	if !j.Done {
 		fmt.Fprintln(w, "\nThe job is running. To follow it, see placed ctl jobs.")
 	}
+	if j.Waits {
+		fmt.Fprintln(w, "\nThe stamp's tiles outside the open area stay off the board until they open.")
+	}
 }
 
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {

@@ -75,6 +75,9 @@ func (c *peopleErase) Run(ctx context.Context, root *Command, s *terminal.Stream
 		return a.Erase(ctx, c.User, c.Why)
 	}, func(w *tabwriter.Writer, now client.PersonChanged) {
 		fmt.Fprintf(w, "%s is erased. Their tiles now show %q\n", c.User, now.User)
+		if now.NameStays {
+			fmt.Fprintln(w, "The name is only hidden: the board's files and backups keep it. See docs/privacy.md")
+		}
 	})
 }
 

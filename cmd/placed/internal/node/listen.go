@@ -21,7 +21,8 @@ func (n *Node) standBy(context.Context) (err error) {
 	if !n.config.isEdge() {
 		return nil
 	}
-	n.stopStandby, err = transport.Standby(n.serverConfig, n.log, "this edge is waiting for its owner")
+	const reason = "this edge is waiting for its owner"
+	n.stopStandby, err = transport.Standby(n.serverConfig, n.reopenListener, n.log, reason)
 	if err != nil {
 		return n.explainListen(err)
 	}

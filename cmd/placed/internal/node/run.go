@@ -30,6 +30,7 @@ var errRestart = errors.New("the node restarts")
 // It calls configure before each start, because files with secrets may have changed. It calls started after each start.
 func Run(ctx context.Context, configure func() (Config, error), deps Deps, started func(*Node)) error {
 	var state State
+	defer state.closeSockets()
 	for {
 		config, err := configure()
 		if err != nil {

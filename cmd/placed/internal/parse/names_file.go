@@ -1,13 +1,13 @@
 package parse
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/guestlist"
 	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/internal/pasted"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/people"
 )
@@ -15,79 +15,76 @@ import (
 // namesFileLinesMax bounds a file of names. It is more than a board has invites. A longer file is refused.
 const namesFileLinesMax = 2 * people.CountMax
 
-// Guests is the content of a file of names.
-type Guests struct {
-	Names   []string
-	LeftOut []string // describes each line that is not a guest, such as a heading
-}
+var errMarker = errors.New("it begins with a number or a bullet: remove that")
 
 // NamesFile reads names from a list with one per line, or from a table with headings. The path "" has no names.
-func NamesFile(path string) (Guests, error) {
+// It refuses a file in which a line would get no invite, or may be no name. asWritten confirms the doubtful names.
+func NamesFile(path string, asWritten bool) ([]string, error) {
 	if path == "" {
-		return Guests{}, nil
+		return nil, nil
 	}
 	text, err := textfile.ReadFile(path)
 	if err != nil {
-		return Guests{}, err
+		return nil, err
 	}
-	guests, err := readGuests(string(text))
+	guests, err := readGuests(string(text), asWritten)
 	if err != nil {
-		return Guests{}, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return guests, nil
 }
 
-// readGuests refuses whatever is unclear, because nobody checks the names before they get their invites.
-func readGuests(text string) (Guests, error) {
+func readGuests(text string, asWritten bool) ([]string, error) {
 	list, err := guestlist.Read(text, namesFileLinesMax)
 	if err != nil {
-		return Guests{}, err
+		return nil, err
 	}
-	entries, err := list.Certain()
+	entries, err := list.EntriesByHeadings()
 	if err != nil {
-		return Guests{}, err
+		return nil, err
 	}
-	keepMarkers(entries)
-	var guests Guests
-	var duplicates []string
-	seen, lines := names.NewIndex(), map[board.Name]int{}
-	for _, entry := range entries {
-		isTitle := entry.LeftOut == guestlist.Title
-		if isTitle && !list.HasHeading() && !guestlist.IsClassName(entry.Text) {
-			return Guests{}, entry.UnclearTitle()
+	advice := ""
+	for i := range entries {
+		entry := &entries[i]
+		if entry.Marker != "" && entry.Fault == nil { // "1. Ann" is numbered, but "1. FC Köln" is not
+			entry.Fault = errMarker
 		}
-		place := fmt.Sprintf("%q in line %d", pasted.Shorten(entry.Text), entry.Line)
-		if entry.Name == "" || entry.LeftOut != "" && !isTitle {
-			guests.LeftOut = append(guests.LeftOut, place)
-			continue
+		isDoubtful := entry.Fault != nil && !mustChange(entry)
+		if isDoubtful && asWritten {
+			entry.LeftOut = ""
+			entry.Name, entry.Fault = names.Choose(entry.Marker + string(entry.Name))
+		} else if isDoubtful {
+			advice = ". If these are names, add --names-as-written"
 		}
-		if like := seen.Like(entry.Name); len(like) > 0 {
-			duplicates = append(duplicates, fmt.Sprintf("%s (first in line %d)", place, lines[like[0]]))
-			continue
-		}
-		seen.Add(entry.Name)
-		lines[entry.Name] = entry.Line
-		guests.Names = append(guests.Names, string(entry.Name))
 	}
-	if len(duplicates) > 0 {
-		return Guests{}, fmt.Errorf("duplicate names, or names that look alike: %s", terminal.FormatList(duplicates))
+	guests, err := guestlist.Guests(entries)
+	if err != nil {
+		return nil, fmt.Errorf("%w%s", err, advice)
 	}
-	if len(guests.Names) == 0 {
-		return Guests{}, guestlist.ErrNoNames
-	}
-	return guests, nil
+	return distinctNames(guests)
 }
 
-// keepMarkers makes each number or bullet part of its name again, as in "1. FC Köln".
-// Nobody checks these names, and programs rely on getting the names that they have written.
-func keepMarkers(entries []guestlist.Entry) {
-	for i, entry := range entries {
-		if entry.Marker == "" || entry.Name == "" {
+// mustChange reports whether an entry cannot get an invite as it is written.
+func mustChange(entry *guestlist.Entry) bool {
+	return entry.Name == "" || entry.LeftOut == guestlist.Repeated || errors.Is(entry.Fault, guestlist.ErrWideRow)
+}
+
+// distinctNames returns the guests' names, or an error if some of them look alike.
+func distinctNames(guests []guestlist.Entry) ([]string, error) {
+	var distinct, duplicates []string
+	seen, lines := names.NewIndex(), map[board.Name]int{}
+	for _, guest := range guests {
+		if like := seen.Like(guest.Name); len(like) > 0 {
+			duplicates = append(duplicates, fmt.Sprintf("%s (first in line %d)", guest.Place(), lines[like[0]]))
 			continue
 		}
-		name, err := names.Choose(entry.Marker + string(entry.Name))
-		if err == nil {
-			entries[i].Name = name
-		}
+		seen.Add(guest.Name)
+		lines[guest.Name] = guest.Line
+		distinct = append(distinct, string(guest.Name))
 	}
+	if len(duplicates) > 0 {
+		const format = "duplicate names, or names that look alike: %s. Remove these lines, or add an initial"
+		return nil, fmt.Errorf(format, terminal.FormatList(duplicates))
+	}
+	return distinct, nil
 }

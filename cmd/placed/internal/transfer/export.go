@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,7 +20,6 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/internal/secretfile"
-	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -29,20 +27,21 @@ import (
 // ExportCommand is placed export.
 type ExportCommand struct {
 	Out    string `short:"o" default:"-" help:"Output file (.gz compresses it), or - for standard output. For the format frames, a directory."`
-	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,frames" help:"${enum}. csv uses the 2017 columns; auto follows the file extension."`
+	Format string `default:"auto" enum:"auto,csv,ndjson,png,gif,mp4,webm,frames" help:"${enum}. csv uses the 2017 columns; mp4 and webm need ffmpeg; auto follows the file extension."`
 
 	From   string   `placeholder:"TIME" help:"Start time: 22:00, '2026-12-24 20:00', 2h (ago) or Unix time (default: the first placement)."`
 	To     string   `placeholder:"TIME" help:"Export placements before this time (default: up to the last one)."`
 	At     string   `placeholder:"TIME" help:"For png: show the board at this time (default: now)."`
 	Rect   string   `placeholder:"X,Y,WIDTH,HEIGHT" help:"Export only this area."`
-	Public bool     `help:"Leave out hidden events, tiles that never opened, and what was rolled back. Use it for anything that you publish."`
+	Scale  int      `placeholder:"N" help:"Enlarge a picture or a film: the side of a tile in pixels (default: 1; mp4 and webm get a size that phones play)."`
+	Public *bool    `help:"Leave out hidden events, tiles that never opened, and what was rolled back. Pictures and films do so unless you add --public=false."`
 	Names  bool     `help:"Write user names instead of keyed hashes."`
 	Key    string   `name:"pseudonym-key-file" type:"path" placeholder:"FILE" help:"Key for hashing user names, at least 16 bytes. The same key gives the same pseudonyms (default: a random key)."`
-	Films  struct { // for the formats gif and frames
+	Films  struct { // for the formats gif, mp4, webm and frames
 		Frames int           `default:"100" help:"Number of frames. Each adds about as many placements."`
 		Every  time.Duration `help:"Board time between frames; overrides --frames."`
 		Fps    int           `default:"10" help:"Frames per second in playback."`
-	} `embed:"" group:"Films (gif and frames):"`
+	} `embed:"" group:"Films (gif, mp4, webm and frames):"`
 
 	DataDir string `default:"./placed-data" type:"path" help:"Data directory of a stopped node; with --admin, where its admin token is."`
 	Admin   string `placeholder:"URL" help:"URL of a running node's listener for operators, such as http://localhost:8081."`
@@ -56,7 +55,10 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	if err != nil {
 		return err
 	}
-	config, err := c.config()
+	if err := checkFFmpeg(format); err != nil {
+		return err
+	}
+	config, err := c.config(format)
 	if err != nil {
 		return err
 	}
@@ -66,8 +68,8 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 		}
 	}
 	bar := &progressBar{out: s.Err, quiet: c.Quiet || c.Out == "-"}
-	config.Public, config.Progress = c.Public, bar.show
-	src, err := c.source(ctx, s)
+	config.Format, config.Progress = format, bar.show
+	src, err := c.source(s)
 	if err != nil {
 		return err
 	}
@@ -76,20 +78,23 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	if err != nil {
 		return terminal.UsageIfInvalid(err)
 	}
-	if format != archive.FormatCSV && format != archive.FormatNDJSON { // a history may include tiles outside the current bounds
+	if !isHistory(format) { // a history may include tiles outside the current bounds
 		if (config.Span.Rect == board.Rect{}) {
 			config.Span.Rect = settings.Shown()
 		}
 		if !config.Span.Rect.Overlaps(settings.Bounds()) {
 			return terminal.Usagef("--rect %s lies outside of the board, which has %dx%d tiles", c.Rect, settings.Width, settings.Height)
 		}
+		if err := checkScale(config.Span.Rect, c.Scale); err != nil {
+			return terminal.UsageError(err)
+		}
 	}
 	config.Palette = settings.Palette
+	config.Public = onlyPublic(c.Public, &config, &settings)
 	switch format {
-	case formatGIF, formatFrames:
+	case formatGIF, formatMP4, formatWebM, formatFrames:
 		err = c.film(ctx, s, src, format, &config)
 	default:
-		config.Format = format
 		err = c.stream(ctx, s, src, &config, &settings)
 	}
 	bar.clear()
@@ -99,8 +104,27 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 // Formats of films. archive.Export handles the other formats.
 const (
 	formatGIF    archive.Format = "gif"
+	formatMP4    archive.Format = "mp4"
+	formatWebM   archive.Format = "webm"
 	formatFrames archive.Format = "frames"
 )
+
+// isHistory reports whether a format lists placements. The other formats are pictures and films.
+func isHistory(format archive.Format) bool {
+	return format == archive.FormatCSV || format == archive.FormatNDJSON
+}
+
+// onlyPublic reports whether an export must leave out what the public may not see. choice is nil if the user made none.
+// A history then stays whole, so that it can be imported again. Pictures and films are made to be shown.
+func onlyPublic(choice *bool, c *archive.ExportConfig, settings *board.Settings) bool {
+	if choice != nil {
+		return *choice
+	}
+	// Everybody sees the open area as it is now, so its picture needs no replay of the history.
+	open := settings.Shown()
+	isLive := c.Format == archive.FormatPNG && c.Span.ToMs == 0 && open.Union(c.Span.Rect) == open
+	return !isHistory(c.Format) && !isLive
+}
 
 func (c *ExportCommand) format() (archive.Format, error) {
 	if c.Format == string(formatFrames) && c.Out == "-" {
@@ -110,7 +134,10 @@ func (c *ExportCommand) format() (archive.Format, error) {
 		return archive.Format(c.Format), nil
 	}
 	name := strings.TrimSuffix(strings.ToLower(c.Out), ".gz") // cameras and Windows write BOARD.PNG
-	for _, f := range []archive.Format{archive.FormatCSV, archive.FormatNDJSON, archive.FormatPNG, formatGIF} {
+	known := []archive.Format{
+		archive.FormatCSV, archive.FormatNDJSON, archive.FormatPNG, formatGIF, formatMP4, formatWebM,
+	}
+	for _, f := range known {
 		if strings.HasSuffix(name, "."+string(f)) {
 			return f, nil
 		}
@@ -118,12 +145,16 @@ func (c *ExportCommand) format() (archive.Format, error) {
 	if c.Out == "-" {
 		return archive.FormatCSV, nil
 	}
-	return "", terminal.Usagef("%s has an unknown extension: use .csv, .ndjson, .png or .gif, or add --format", c.Out)
+	const extensions = ".csv, .ndjson, .png, .gif, .mp4 or .webm"
+	return "", terminal.Usagef("%s has an unknown extension: use %s, or add --format", c.Out, extensions)
 }
 
 // config builds the export configuration from the flags.
-func (c *ExportCommand) config() (config archive.ExportConfig, err error) {
-	config.Names, config.Format = c.Names, archive.FormatCSV
+func (c *ExportCommand) config(format archive.Format) (config archive.ExportConfig, err error) {
+	config.Names, config.Scale, config.Format = c.Names, c.Scale, archive.FormatCSV
+	if c.Scale < 0 || c.Scale > 0 && isHistory(format) {
+		return config, terminal.Usagef("--scale enlarges only pictures and films, and must be 1 or more")
+	}
 	if config.Span.ToMs, err = timeFlag("--to", c.To, 0); err != nil {
 		return config, err
 	}
@@ -262,7 +293,7 @@ func writeContent(w io.Writer, path string, fill func(io.Writer) error) error {
 }
 
 // source opens the board to export: a running node or a data directory.
-func (c *ExportCommand) source(ctx context.Context, s *terminal.Streams) (exportSource, error) {
+func (c *ExportCommand) source(s *terminal.Streams) (exportSource, error) {
 	if c.Admin != "" {
 		admin, err := ctl.NewAdmin(c.Admin, c.DataDir, "", c.AdminTrust)
 		if err != nil {
@@ -284,12 +315,5 @@ func (c *ExportCommand) source(ctx context.Context, s *terminal.Streams) (export
 	if err := datadir.CheckCurrent(c.DataDir, "--admin "+ctl.DefaultAdminURL, s.Err); err != nil {
 		return nil, errors.Join(err, st.Close())
 	}
-	local := &localSource{store: st}
-	if c.Names || c.Public {
-		local.people, err = people.Open(ctx, people.Config{Store: st, Log: slog.New(slog.DiscardHandler)})
-	}
-	if err != nil {
-		return nil, errors.Join(err, st.Close())
-	}
-	return local, nil
+	return &localSource{store: st}, nil
 }

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/placed-board/placed/archive"
@@ -19,7 +21,7 @@ import (
 	"github.com/placed-board/placed/internal/safefile"
 )
 
-// film writes a gif, or the pictures of a span as numbered files.
+// film writes a gif, a video, or the pictures of a span as numbered files.
 func (c *ExportCommand) film(ctx context.Context, s *terminal.Streams, src exportSource, format archive.Format, config *archive.ExportConfig) error {
 	span := config.Span
 	if span.FromMs == 0 || span.ToMs == 0 {
@@ -36,24 +38,21 @@ func (c *ExportCommand) film(ctx context.Context, s *terminal.Streams, src expor
 	if err != nil {
 		return err
 	}
-	film := archive.Film{Rect: span.Rect, TimesMs: times}
-	if format == formatGIF {
-		err := c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
-		if err == nil && c.Out != "-" {
-			fmt.Fprintf(s.Out, "the film is in %s\n", c.Out)
-		}
-		return err
+	film := archive.Film{Rect: span.Rect, TimesMs: times, Scale: c.Scale}
+	if isVideo(format) && c.Scale == 0 {
+		film.Scale, film.Shrink = videoSize(span.Rect)
 	}
-	if err := safefile.MkdirAll(c.Out, 0o755); err != nil {
-		return fmt.Errorf("export: %w", err)
+	frames := pngFrames{film: film, dots: dots, palette: config.Palette}
+	switch format {
+	case formatFrames:
+		return c.writeFrames(s, &frames)
+	case formatGIF:
+		err = c.write(s, func(w io.Writer) error { return film.WriteGIF(w, dots, config.Palette, 100/c.Films.Fps) })
+	default:
+		err = c.write(s, func(w io.Writer) error { return c.writeVideo(ctx, s, w, format, &frames) })
 	}
-	n := 0
-	err = film.Frames(dots, func(_ int64, p *history.Picture, _ archive.Changed) error {
-		n++
-		return writePicture(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)), p, config.Palette)
-	})
-	if err == nil {
-		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+	if err == nil && c.Out != "-" {
+		fmt.Fprintf(s.Out, "the film is in %s\n", c.Out)
 	}
 	return err
 }
@@ -74,22 +73,58 @@ func (c *ExportCommand) frameTimes(firstMs, lastMs int64, dots iter.Seq2[archive
 	return pace.Frames(firstMs, lastMs, c.Films.Frames), err
 }
 
+// pngFrames is a film as a series of PNG files.
+type pngFrames struct {
+	film    archive.Film
+	dots    iter.Seq2[archive.Dot, error]
+	palette []board.PaletteEntry
+}
+
+// each calls save with the file of each frame. The bytes are valid only during that call.
+func (f *pngFrames) each(save func(file []byte) error) error {
+	var file bytes.Buffer
+	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
+	return f.film.Frames(f.dots, func(_ int64, p *history.Picture, _ archive.Changed) error {
+		file.Reset()
+		if err := encoder.Encode(&file, archive.Enlarge(archive.Image(p, f.palette), f.film.Scale)); err != nil {
+			return fmt.Errorf("export: %w", err)
+		}
+		return save(file.Bytes())
+	})
+}
+
+// writeFrames writes the frames into the folder --out.
+func (c *ExportCommand) writeFrames(s *terminal.Streams, frames *pngFrames) error {
+	if err := safefile.MkdirAll(c.Out, 0o755); err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	n := 0
+	err := frames.each(func(picture []byte) error {
+		n++
+		file, err := os.Create(filepath.Join(c.Out, fmt.Sprintf("frame-%06d.png", n)))
+		if err != nil {
+			return fmt.Errorf("export: %w", err)
+		}
+		_, err = file.Write(picture)
+		return errors.Join(err, safefile.Sync(file), file.Close())
+	})
+	if err == nil {
+		fmt.Fprintf(s.Out, "%d pictures in %s; to make a video: %s\n", n, c.Out, filmCommand(c.Out, n, c.Films.Fps))
+	}
+	return err
+}
+
 // filmCommand returns the ffmpeg command that turns the frames in a folder into a video.
-// It pads the size to even numbers, which most players need.
 // It limits the frame count, because the folder may hold frames from an earlier export.
 func filmCommand(folder string, count, fps int) string {
 	pictures := filepath.Join(strings.ReplaceAll(folder, "%", "%%"), "frame-%06d.png")
 	if !filepath.IsAbs(pictures) && strings.Contains(pictures, ":") {
 		pictures = "./" + pictures // else ffmpeg reads what is before the colon as a protocol
 	}
-	return fmt.Sprintf("ffmpeg -framerate %d -i %s -frames:v %d -vf 'pad=ceil(iw/2)*2:ceil(ih/2)*2' -pix_fmt yuv420p film.mp4", fps, terminal.ShellQuote(pictures), count)
-}
-
-func writePicture(path string, p *history.Picture, palette []board.PaletteEntry) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return fmt.Errorf("export: %w", err)
+	words := []string{"ffmpeg", "-framerate", strconv.Itoa(fps), "-i", pictures, "-frames:v", strconv.Itoa(count)}
+	words = append(words, videoOptions(formatMP4)...)
+	for i, word := range words {
+		words[i] = terminal.ShellQuote(word)
 	}
-	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	return errors.Join(encoder.Encode(file, archive.Image(p, palette)), safefile.Sync(file), file.Close())
+	return strings.Join(words, " ") + " film.mp4"
 }

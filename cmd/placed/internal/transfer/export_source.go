@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"log/slog"
 
 	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
@@ -27,7 +28,7 @@ type exportSource interface {
 // localSource exports from a store that no other process uses.
 type localSource struct {
 	store  store.Store
-	people *people.Service // has the names and the hidden events; nil if the export needs neither
+	people *people.Service // has the names and the hidden events; nil until an export needs them
 }
 
 func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
@@ -54,10 +55,26 @@ func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
 }
 
 func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
-	if l.people != nil {
-		c.NameOf, c.Corrections = l.people.Directory.NameOf, l.people.Corrections
+	if err := l.addPeople(ctx, &c); err != nil {
+		return archive.ExportReport{}, err
 	}
 	return archive.Export(ctx, l.store, w, c)
+}
+
+// addPeople gives an export the names and the hidden events, if it needs either.
+func (l *localSource) addPeople(ctx context.Context, c *archive.ExportConfig) error {
+	if !c.Names && !c.Public {
+		return nil
+	}
+	if l.people == nil {
+		opened, err := people.Open(ctx, people.Config{Store: l.store, Log: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			return err
+		}
+		l.people = opened
+	}
+	c.NameOf, c.Corrections = l.people.Directory.NameOf, l.people.Corrections
+	return nil
 }
 
 func (l *localSource) times(ctx context.Context) (firstMs, lastMs int64, err error) {
@@ -70,8 +87,8 @@ func (l *localSource) times(ctx context.Context) (firstMs, lastMs int64, err err
 
 func (l *localSource) dots(ctx context.Context, r board.Rect, toMs int64, public bool) iter.Seq2[archive.Dot, error] {
 	c := archive.ExportConfig{Span: history.Span{Rect: r, ToMs: toMs}, Public: public}
-	if l.people != nil {
-		c.Corrections = l.people.Corrections
+	if err := l.addPeople(ctx, &c); err != nil {
+		return func(yield func(archive.Dot, error) bool) { yield(archive.Dot{}, err) }
 	}
 	return archive.Dots(ctx, l.store, c)
 }
@@ -99,7 +116,10 @@ func (r *remoteSource) settings(ctx context.Context, toMs int64) (board.Settings
 }
 
 func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
-	query := client.ExportQuery{Format: string(c.Format), FromMs: c.Span.FromMs, ToMs: c.Span.ToMs, Names: c.Names, Key: c.PseudonymKey, Public: c.Public}
+	query := client.ExportQuery{
+		Format: string(c.Format), FromMs: c.Span.FromMs, ToMs: c.Span.ToMs, Scale: c.Scale,
+		Names: c.Names, Key: c.PseudonymKey, Public: c.Public, Whole: !c.Public,
+	}
 	if (c.Span.Rect != board.Rect{}) {
 		query.Rect = &c.Span.Rect
 	}

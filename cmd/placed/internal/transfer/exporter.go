@@ -32,6 +32,14 @@ func NewExporter(st store.Store, boards *past.Past, names *people.Service, memor
 // enlargedSideMax is the longest side of an enlarged picture or film, in pixels. A scale that exceeds it is refused.
 const enlargedSideMax = 4096
 
+// checkScale returns an error if a scale would enlarge a rectangle beyond enlargedSideMax.
+func checkScale(r board.Rect, scale int) error {
+	if scale > 1 && max(r.Width, r.Height) > enlargedSideMax/scale {
+		return fmt.Errorf("an enlarged picture has at most %d pixels a side. Use a smaller scale", enlargedSideMax)
+	}
+	return nil
+}
+
 // memoryWait is how long a film waits while memory is short. Then it is refused.
 const memoryWait = 30 * time.Second
 
@@ -39,8 +47,7 @@ const memoryWait = 30 * time.Second
 func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQuery) (int64, error) {
 	c := archive.ExportConfig{
 		Format: archive.Format(query.Format), Span: history.Span{FromMs: query.FromMs, ToMs: query.ToMs}, Names: query.Names, PseudonymKey: query.Key,
-		Scale: max(query.Scale, 1), Public: query.Public,
-		NameOf: e.names.Directory.NameOf, Corrections: e.names.Corrections,
+		Scale: max(query.Scale, 1), NameOf: e.names.Directory.NameOf, Corrections: e.names.Corrections,
 	}
 	records, err := store.ReadSettings(ctx, e.store, 1)
 	if err != nil {
@@ -53,8 +60,8 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQ
 	} else if c.Format == archive.FormatPNG || c.Format == formatGIF {
 		c.Span.Rect = settings.Shown()
 	}
-	if c.Scale > 1 && max(c.Span.Rect.Width, c.Span.Rect.Height) > enlargedSideMax/c.Scale {
-		return 0, fmt.Errorf("%w: an enlarged picture has at most %d pixels a side. Use a smaller scale", board.ErrRefused, enlargedSideMax)
+	if err := checkScale(c.Span.Rect, c.Scale); err != nil {
+		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
 	if c.Format == formatGIF {
 		return 0, e.film(ctx, w, c.Span, c.Palette, c.Scale)
@@ -62,6 +69,7 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQ
 	if err := c.Validate(); err != nil {
 		return 0, fmt.Errorf("%w: %w", board.ErrRefused, err)
 	}
+	c.Public = onlyPublic(query.Public, &c, &settings)
 	if c.Public { // the export must fail rather than show an event that a host has just hidden on another node
 		if err := e.names.Refresh(ctx); err != nil {
 			return 0, err

@@ -168,9 +168,8 @@ func printAccess(w io.Writer, r *restore.Report) {
 		return
 	}
 	fmt.Fprintln(w, "  That can include people who came after the backup. To list the names, run: placed ctl people list")
-	if r.Access.Players == board.AudienceRoomCode {
-		fmt.Fprintln(w, "  Anonymous visitors who came while there was no room code can see it too, and are in no list. "+
-			"To shut them out, run: placed ctl settings set --invites-only")
+	if r.Access.NeedsRoomCode() {
+		fmt.Fprintln(w, "  To see the room code, run: placed ctl room show")
 	}
 	fmt.Fprintln(w, "  A start with --private=false, or with another --auth, changes who can see the board.")
 	if r.PlanWidensAccess {

@@ -1,8 +1,9 @@
 // The dialog with the event's rules and links. Everything that the host has typed is shown as text, never as markup.
 
-import { addTexts, h, openSheet, t, url } from "../../app.js";
+import { addTexts, h, t, url } from "../../app.js";
 import type { EventLink } from "../../protocol/api.gen.ts";
 import type { Settings } from "../../protocol/settings.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { splitAtAddresses, type TextPart } from "./addresses.ts";
 import { fetchRulesAndLinks } from "./attachments.ts";
 import texts from "./texts.json";

@@ -1,7 +1,6 @@
 // The gate of a private board. It hides the page from somebody who is not signed in, and offers the sign-in.
 
 import { element, t, url } from "../../app.js";
-import { deleteBoard } from "../../page/base/stored.ts";
 import type { SignInOptions } from "../../protocol/api.gen.ts";
 import { cardField } from "./card-code.ts";
 
@@ -11,9 +10,12 @@ const RECHECK_MS = 10_000;
 let checks = 0; // answers to earlier checks are ignored
 let checking = false;
 
-/** Shows the gate if the board refuses this visitor. It then holds the session, and its button opens the dialog. */
+/**
+ * Shows the gate if the board refuses this visitor. It then holds the session, and its button opens the dialog.
+ * dropBoard removes the board from the browser first.
+ */
 export async function checkGate(
-  session: { hold(): void; connect(): void }, account: { open(hash?: string): void },
+  session: { hold(): void; connect(): void }, account: { open(hash?: string): void }, dropBoard: () => Promise<void>,
 ): Promise<void> {
   if (checking) return; // the page calls this whenever it shows its state
   const check = ++checks;
@@ -22,7 +24,8 @@ export async function checkGate(
   const refused = config.status === 401 && config.headers.get("Content-Type")?.includes("json"); // a proxy's 401 is no JSON
   if (check !== checks || !refused) return;
   session.hold();
-  void deleteBoard(); // others may use this browser
+  await dropBoard();
+  if (check !== checks) return;
   for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[open]:not(#account-dialog)")) dialog.close();
   element("gate-title", HTMLElement).textContent = t("gate.title");
   element("gate-text", HTMLElement).textContent = t("gate.text");
@@ -45,8 +48,12 @@ export async function checkGate(
 /** Waits until the board lets this visitor in. Returns false if a sign-in or a later check comes first. */
 async function opensAgain(check: number): Promise<boolean> {
   for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, RECHECK_MS * (1 + Math.random())));
-    const config = document.hidden ? null : await fetch(url("config"), { cache: "no-cache" }).catch(() => null);
+    const otherTabActed = await new Promise((resolve) => {
+      setTimeout(resolve, RECHECK_MS * (1 + Math.random()));
+      window.onstorage = resolve; // somebody may have signed in there
+    });
+    const isDue = otherTabActed || !document.hidden;
+    const config = isDue ? await fetch(url("config"), { cache: "no-cache" }).catch(() => null) : null;
     if (check !== checks) return false;
     if (config?.ok) return true;
   }
@@ -68,7 +75,7 @@ async function addCodeField(button: HTMLButtonElement): Promise<void> {
   if (document.activeElement === button) input.focus();
 }
 
-/** Somebody has signed in or out. The caller connects the session, which finds out whether they may see the board. */
+/** Somebody has signed in. The caller connects the session, which finds out whether they may see the board. */
 export function hideGate(): void {
   checks++;
   setShown(false);

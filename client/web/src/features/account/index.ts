@@ -16,7 +16,8 @@ import { linkFrom, openTab } from "./frame.ts";
 import { hideGate } from "./gate.ts";
 import { appAdvice, explainCookies } from "./obstacles.ts";
 import { isExternal, ownAccountButtons } from "./own-account.ts";
-import { fetchState, HostNeedsName, roomCode, setRoomCode, type State } from "./server.ts";
+import { redeemPass } from "./projector-pass.ts";
+import { fetchState, HostNeedsName, post, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
 
 export { checkGate as gate } from "./gate.ts";
@@ -28,6 +29,7 @@ const FAILURES = ["denied", "expired", "away", "busy", "limited", "revoked", "ou
 
 /** Opens the dialog, or acts on the fragment of a sign-in link. */
 export async function open(page: AccountPage, hash: string): Promise<void> {
+  if (hash.startsWith("#pass=")) return redeemPass(hash);
   if (/^#(name|sign-in)=/.test(hash)) restoreDestination();
   if (hash === "#sign-in=done") return goToDestination();
   const state = await fetchState();
@@ -149,7 +151,8 @@ class Steps {
   async #takeName(name: string): Promise<void> {
     if (name === "") return showError(t("account.missing"));
     const change = this.#state.anonymous && this.#state.keep_names ? "named" : undefined;
-    await this.#send(`../login/${encodeURIComponent(name)}%20`, {}, change); // the server drops the space, which keeps ".." a name
+    // The server drops the space, which keeps ".." a name.
+    await this.#send(`../login/${encodeURIComponent(name)}%20`, change);
   }
 
   /** Asks for a card's code or an invite's link. If cards are only one way in, Back leads to the others. */
@@ -269,24 +272,39 @@ class Steps {
   }
 
   #signOut(): HTMLElement {
-    return button("sign-out", t("account.signOut"), () => this.#send("../logout"));
+    return button("sign-out", t("account.signOut"), () => post("../logout").then(() => this.#page.leave()));
   }
 
-  /** Signs in and greets a player. The desk greets hosts and moderators. */
+  /** Signs in and greets a player. The desk greets hosts and moderators. Another player's time in this browser ends. */
   async #welcome(path: string, body: object): Promise<void> {
-    const who = await this.#send<SignedIn>(path, body);
-    setArriving(who.role !== undefined);
-    if (who.role === undefined) this.#page.toast(t("account.welcome", { user: nameOf(who) }));
+    const who = await this.#post<SignedIn>(path, body);
+    const greeting = who.role === undefined ? t("account.welcome", { user: nameOf(who) }) : "";
+    const { user, anonymous } = this.#state;
+    if (user !== "" && !anonymous && user !== who.user) {
+      void this.#page.leave(greeting);
+    } else {
+      this.#enter();
+      if (greeting !== "") this.#page.toast(greeting);
+    }
+    setArriving(who.role !== undefined); // last, because leaving empties the tab's storage
   }
 
-  /** Sends a request that changes who is signed in. */
-  async #send<Answer = void>(path: string, body: object = {}, change?: Change): Promise<Answer> {
+  /** Signs in without a greeting. */
+  async #send(path: string, change?: Change): Promise<void> {
+    await this.#post(path);
+    this.#enter(change);
+  }
+
+  #enter(change?: Change): void {
+    close();
+    this.#page.changed(change);
+    goToDestination();
+  }
+
+  /** Sends a request that signs somebody in. If it needs the room code, the dialog shows that field. */
+  async #post<Answer>(path: string, body: object = {}): Promise<Answer> {
     try {
-      const answer = await postAsNewcomer<Answer>(path, body);
-      close();
-      this.#page.changed(change);
-      if (path !== "../logout") goToDestination();
-      return answer;
+      return await postAsNewcomer<Answer>(path, body);
     } catch (err) {
       if (refusedAs(err, "room")) document.getElementById("room-code")?.parentElement?.removeAttribute("hidden");
       throw err;

@@ -1,6 +1,7 @@
 // Tells players what in their browser stands in the way of signing in, before they choose a name.
 
-import { copyLink, h, t } from "../../app.js";
+import { h, t } from "../../app.js";
+import { copyLink } from "../../page/base/copy.ts";
 import { isAppBrowser } from "./app-browser.ts";
 import { button, show, type Part } from "./dialog.ts";
 import { roomCode } from "./server.ts";

@@ -3,7 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import type { AccountPage } from "../../page/features.ts";
 import { isErased } from "../../page/base/names.ts";
-import { button, close, confirm, linkPanel, show, unsaved, type Part } from "./dialog.ts";
+import { button, confirm, linkPanel, show, unsaved, type Part } from "./dialog.ts";
 import { fetchState, localLink, post, type State } from "./server.ts";
 
 /** Whether an identity provider or a proxy signs people in. */
@@ -15,7 +15,8 @@ export function ownAccountButtons(page: AccountPage, state: State, back: () => v
   if (user === "" || isErased(user) || !(anonymous || link !== "" || isExternal(state))) return false;
   const asks = (id: string, label: string, texts: string[], action: () => Promise<void>) =>
     button(id, `${label}…`, async () => confirm(label, texts, back, () => action().catch(explainUnsaved)));
-  const erasure = [t("account.eraseEffect"), ...(state.auth === "accounts" ? [t("account.eraseAccount")] : []), t("account.final")];
+  const effect = t(state.name_stays ? "account.eraseHides" : "account.eraseEffect");
+  const erasure = [effect, ...(state.auth === "accounts" ? [t("account.eraseAccount")] : []), t("account.final")];
   return h("div", { class: "own-account" },
     link === "" ? "" : asks("replace-link", t("account.replace"), [t("account.replaceEffect")], () => replaceLink(page)),
     asks("erase-me", t("account.erase"), erasure, () => erase(page, user)),
@@ -34,12 +35,10 @@ async function replaceLink(page: AccountPage): Promise<void> {
 
 async function erase(page: AccountPage, user: string): Promise<void> {
   try {
-    await page.disconnected(() => post("me/erase", { name: user }), "erased");
+    await page.disconnected(() => post("me/erase", { name: user }).then(() => page.leave(t("account.erased"))));
   } catch (err) {
     if (!(err instanceof Refused) || err.code !== "refused") throw err;
     // This code has two causes: the user is the only host, or the name is not the current one.
     throw new Refused(t((await fetchState()).user === user ? "account.onlyHost" : "account.outdated"), "");
   }
-  close();
-  page.toast(t("account.erased"));
 }

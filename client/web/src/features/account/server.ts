@@ -22,6 +22,7 @@ export interface State {
   readonly display_name?: string; // the whole name, if user is only its beginning
   readonly anonymous: boolean;
   readonly link: string; // the personal link; "" unless the user owns the name
+  readonly name_stays?: boolean; // an erasure would only hide the name
 }
 
 /** The refusal of the first host's link while it comes without a name. */
@@ -71,7 +72,8 @@ async function fetchOptions(): Promise<Response> {
 
 /** Fetches the state each time, because the host can change the rules while the page is open. */
 export async function fetchState(): Promise<State> {
-  const [config, who] = await Promise.all([fetchOptions(), post<Pick<State, "user" | "display_name" | "anonymous" | "link">>("link")]);
+  type Who = Pick<State, "user" | "display_name" | "anonymous" | "link" | "name_stays">;
+  const [config, who] = await Promise.all([fetchOptions(), post<Who>("link")]);
   if (!config.ok) throw await problem(config);
   return { ...((await config.json()) as State), ...who, link: who.link && localLink(who.link) };
 }

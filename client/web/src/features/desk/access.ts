@@ -10,11 +10,10 @@ import { hint, item, type Child } from "./widgets.ts";
 
 /** Says in one sentence who can see the board, and who can paint. */
 export function accessSentence(access: Access): Child {
-  const visibility = access.private ? "private" : "public";
-  const sentence = access.players === "anybody"
-    ? t(`desk.access.${visibility}Anybody`)
-    : t(`desk.access.${visibility}`, { players: t(`desk.audience.${access.players}`) });
-  return h("p", {}, sentence);
+  if (access.players === "anybody") return h("p", {}, t("desk.access.publicAnybody"));
+  if (access.players === "room_code" && access.private) return h("p", {}, t("desk.access.privateByCode"));
+  const players = t(`desk.audience.${access.players}`);
+  return h("p", {}, t(access.private ? "desk.access.private" : "desk.access.public", { players }));
 }
 
 /** Lists the players who stay although they are not on the guest list, if any. A button signs each one out. */

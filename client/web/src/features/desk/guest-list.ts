@@ -10,8 +10,6 @@ import { field, fold, hint, list, stack, tickItem, warning, type Child } from ".
 
 /** The server reads 2,000 lines that are not blank, and one megabyte. */
 const PASTE_LIMITS = { lines: 4000, characters: 2 ** 20 };
-/** A line that is left out for one of these reasons probably stands for a guest, who then gets no card. */
-const FAULTS: readonly LeftOutLine["reason"][] = ["address", "row", "invalid", "empty"];
 
 /** Adds a name to those that get a card, or removes it. */
 type Tick = (name: string, on: boolean) => void;
@@ -72,31 +70,35 @@ function review(desk: Desk, text: string, first: GuestsPreview): void {
   result.append(...guestsView(first, startTicks()));
 }
 
-/** Shows the new guests in full, and folds away those who were invited before. It ticks the new guests. */
+/** Shows the new guests in full, and folds away those who were invited before. It ticks only the clear names. */
 function guestsView({ table, guests, left_out }: GuestsPreview, tick: Tick): Child[] {
   if (table?.columns.every((column) => column === "")) return [warning(t("desk.guestList.noColumn"))];
   const fresh = guests.filter(({ invited }) => !invited);
   const invited = guests.filter((guest) => guest.invited);
-  const faults = left_out.filter(({ reason }) => FAULTS.includes(reason));
-  const others = left_out.filter(({ reason }) => !FAULTS.includes(reason));
+  const headings = left_out.filter(({ reason }) => reason === "heading");
+  const doubtful = left_out.filter(({ name }) => name !== undefined);
+  const faults = left_out.filter(({ reason, name }) => reason !== "heading" && name === undefined);
   const nobody = t(invited.length > 0 ? "desk.guestList.nobodyNew" : "desk.guestList.noNames");
   const summary = fresh.length > 0 ? t("desk.guestList.new", { n: fresh.length }) : nobody;
+  const hasOnlyDoubts = fresh.length === 0 && doubtful.length > 0;
   const invitedTitle = invited.length > 0 ? t("desk.guestList.invited", { n: invited.length }) : "";
-  const othersTitle = others.length > 0 ? t("desk.guestList.leftOut", { n: others.length }) : "";
+  const headingsTitle = headings.length > 0 ? t("desk.guestList.leftOut", { n: headings.length }) : "";
   // A long list of new guests pushes the folded rows out of view.
-  const below = fresh.length > 0 ? [invitedTitle, othersTitle].filter(Boolean).join(" · ") : "";
+  const below = fresh.length > 0 ? [invitedTitle, headingsTitle].filter(Boolean).join(" · ") : "";
   const invitedNames = invited.map(({ listed }) => listed).join(" · ");
-  const othersText = others.map(({ text }) => text).join(" · ");
+  const headingsText = headings.map(({ text }) => text).join(" · ");
   fresh.forEach(({ name }) => tick(name, true));
   return [
     faults.length > 0 ? warning(t("desk.guestList.faults")) : "",
     list(faults.map((line) => leftOutItem(line, tick))),
-    h("div", { role: "status" }, h("strong", {}, summary), below && hint(below)),
+    doubtful.length > 0 ? warning(t("desk.guestList.doubtful")) : "",
+    list(doubtful.map((line) => leftOutItem(line, tick))),
+    hasOnlyDoubts ? "" : h("div", { role: "status" }, h("strong", {}, summary), below && hint(below)),
     fresh.length > 0 ? hint(t("desk.guestList.checkHint")) : "",
     list(fresh.map((guest) => guestItem(guest, tick))),
     h("div", {},
       fold(invitedTitle, invitedNames, h("p", {}, invitedNames), hint(t("desk.guestList.invitedHint"))),
-      fold(othersTitle, othersText, list(others.map((line) => leftOutItem(line, tick)))),
+      fold(headingsTitle, headingsText, list(headings.map((line) => leftOutItem(line, tick)))),
     ),
   ];
 }

@@ -33,7 +33,8 @@ function joiningState(desk: Desk): string {
 /** Returns everything that joiningView depends on. */
 export function joiningKey(desk: Desk): unknown {
   const { access, url, addresses } = desk.server.summary;
-  return [desk.revision, desk.latest("room"), needsInvites(desk), desk.settings.keep_names, access, url, addresses];
+  const { keep_names, private_by_host } = desk.settings;
+  return [desk.revision, desk.latest("room"), needsInvites(desk), keep_names, private_by_host, access, url, addresses];
 }
 
 /** Shows the choice, and below it what the guests need. The set-up guide shows this too. */

@@ -3,6 +3,7 @@
 import { h, t } from "../../app.js";
 import { accessSentence, losesNames } from "./access.ts";
 import type { Desk } from "./desk.ts";
+import { isPrivateByOperator, privacySwitch, sayPrivate } from "./privacy.ts";
 import { question, warning, type Child } from "./widgets.ts";
 
 const CHOICES = ["anybody", "code", "list"] as const;
@@ -13,6 +14,8 @@ export interface Room {
   /** It is "" if new players need no code. */
   readonly code: string;
   readonly link: string;
+  /** Lets a projector watch the board while it is private. A host without a personal link gets none. */
+  readonly projector_pass?: string;
 }
 
 /** Whether new players need an invite, by the operator's flag or by the host's choice. */
@@ -36,43 +39,48 @@ const authFlag = (desk: Desk) => h("code", {}, `--auth ${desk.settings.sign_in}`
 
 function operatorsChoice(desk: Desk): Child[] {
   const reason = t(needsInvites(desk) ? "desk.joining.flagInvite" : "desk.joining.flagElsewhere");
-  return [accessSentence(desk.server.summary.access), warning(reason, " ", authFlag(desk))];
+  return [accessSentence(desk.server.summary.access), privacySwitch(desk), warning(reason, " ", authFlag(desk))];
 }
 
 function hostsChoice(desk: Desk, current: Choice): Child[] {
   const buttons = CHOICES.map((choice) => {
     const button = desk.button(t(`desk.joining.${choice}`), () => choice === current || choose(desk, choice));
     button.setAttribute("aria-pressed", String(choice === current));
+    button.disabled = choice === "anybody" && isPrivateByOperator(desk) && desk.settings.sign_in !== "accounts";
     return button;
   });
   const needsAccounts = desk.settings.sign_in === "accounts" && current !== "list";
   return [
     h("div", { class: "desk-joining", role: "group", "aria-label": t("desk.joining") }, ...buttons),
     accessSentence(desk.server.summary.access),
+    privacySwitch(desk),
     current === "list" && losesNames(desk) ? warning(t("desk.joining.namesNotKept")) : "",
     needsAccounts ? warning(t("desk.joining.flagAccounts"), " ", authFlag(desk)) : "",
   ];
 }
 
-/** Asks first if the choice opens the board to everybody, or lets earlier visitors into a private board again. */
+/** Asks first if the choice opens the board to everybody. That also publishes a board that a host has made private. */
 async function choose(desk: Desk, choice: Choice): Promise<unknown> {
-  const run = () => save(desk, choice);
-  const ask = (label: string, effect: Child) =>
-    desk.openStep({ title: question(label), body: [effect], action: { label, run } });
-  if (choice === "anybody") return ask(t("desk.joining.open"), h("p", {}, t("desk.joining.anybodyEffect")));
-  const { access } = desk.server.summary;
-  const readmitsVisitors = access?.players === "invited_and_named" && desk.settings.sign_in !== "accounts";
-  if (readmitsVisitors) return ask(t("desk.joining.code"), accessSentence({ ...access, players: "room_code" }));
-  return run().finally(() => desk.changed());
+  if (choice !== "anybody") return save(desk, choice, false).finally(() => desk.changed());
+  const label = t("desk.joining.open");
+  const publishes = desk.settings.private_by_host === true;
+  const body = [h("p", {}, t("desk.joining.anybodyEffect")), publishes ? warning(t("desk.privacy.publicEffect")) : ""];
+  return desk.openStep({ title: question(label), body, action: { label, run: () => save(desk, choice, publishes) } });
 }
 
-/** The room code is set before the list ends, so that the board is never open in between. */
-async function save(desk: Desk, choice: Choice): Promise<void> {
+/**
+ * The room code is set before the list ends, so that the board is never open in between.
+ * It ends last, because a private board cannot do without it. The server makes a board with a new list private.
+ */
+async function save(desk: Desk, choice: Choice, publishes: boolean): Promise<void> {
   const { code } = await desk.server.get<Room>("room"); // another host may have changed it
   if (choice === "code" && code === "") await desk.server.send("POST", "room", { on: true });
-  if (choice === "anybody" && code !== "") await desk.server.send("POST", "room", { on: false });
   const byList = choice === "list";
-  if (byList !== needsInvites(desk)) await desk.save({ patch: { invites_only: byList } });
-  else await desk.server.refresh(); // the summary says who can see the board
-  desk.showSaved();
+  const wasPrivate = desk.settings.private;
+  const patch = { invites_only: byList, ...(publishes && { private: false }) };
+  if (publishes || byList !== needsInvites(desk)) await desk.save({ patch });
+  if (choice === "anybody" && code !== "") await desk.server.send("POST", "room", { on: false });
+  await desk.server.refresh(); // the summary says who can see the board
+  if (desk.settings.private && !wasPrivate) sayPrivate(desk);
+  else desk.showSaved();
 }

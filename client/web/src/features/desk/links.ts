@@ -65,15 +65,16 @@ function linkView(desk: Desk, link: string): Child[] {
 }
 
 /** Shows the projector's links. The one for this computer keeps the page's address, where the host is signed in. */
-export function projectorView(desk: Desk, { code }: { readonly code: string }): Child[] {
+export function projectorView(desk: Desk, code: string, pass: string): Child[] {
   const view = stack();
   const draw = () => {
     const join = shareable(desk);
-    const linkAt = (base: string) => projectorLink(base, join, showsCode.checked ? code : "");
-    const href = linkAt(location.origin + location.pathname);
+    const shownCode = showsCode.checked ? code : "";
+    const href = projectorLink(location.origin + location.pathname, join, shownCode);
     view.replaceChildren(
       h("a", { id: "desk-projector", class: "desk-button main", href, target: "_blank" }, t("desk.projectorOpen")),
-      ...linkField(desk, t("desk.projectorLink"), linkAt(join)));
+      ...linkField(desk, t("desk.projectorLink"), projectorLink(join, join, shownCode, pass)),
+      pass && hint(t("desk.projectorSecret")));
   };
   const showsCode = h("input", { type: "checkbox", change: draw });
   draw();

@@ -149,6 +149,10 @@ function settingText(key: string, s: Partial<SettingsRecord>, paused: boolean | 
       return labelled(t("desk.captcha"), s[key] ? t("desk.captchaOn") : t("desk.captchaOff"));
     case "invites_only":
       return s[key] ? t("desk.joining.listOn") : t("desk.joining.listOff");
+    case "private":
+      return s[key] ? t("desk.privacy.on") : t("desk.privacy.off");
+    case "private_by_host":
+      return "";
     case "blocked_words_id":
       return labelled(t("desk.blockedWords"), s[key] && t("desk.blockedWords.changed"));
     case "groups_off":

@@ -8,6 +8,7 @@ import { field, hint, question, row } from "./widgets.ts";
 interface Changed {
   readonly user: string;
   readonly display_name?: string;
+  readonly name_stays?: boolean;
 }
 
 export const isMe = (desk: Desk, user = "") => user.toLowerCase() === desk.page.session.user.toLowerCase();
@@ -38,7 +39,7 @@ export function confirmRename(
 export function confirmErase(desk: Desk, name: string): void {
   const run = async () => {
     const now = await desk.server.send<Changed>("POST", "people/erase", { user: name });
-    desk.showNotice("good", t("desk.erased", { user: userWords(now.user) }));
+    desk.showNotice("good", t(now.name_stays ? "desk.erasedHidden" : "desk.erased", { user: userWords(now.user) }));
   };
   desk.openStep({
     title: question(t("desk.eraseTitle", { user: userWords(name) })),

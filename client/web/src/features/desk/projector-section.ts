@@ -11,6 +11,6 @@ export function projectorSection(desk: Desk): Part {
     if (desk.settings.curtain) return t("desk.projector.curtain");
     return t(desk.settings.projector_names_off ? "desk.projector.withoutNames" : "desk.projector.withNames");
   };
-  const build = () => [desk.load<Room>("room", (room) => projectorView(desk, room))];
+  const build = () => [desk.load<Room>("room", (room) => projectorView(desk, room.code, room.projector_pass ?? ""))];
   return section(t("desk.projector"), state, build, () => [desk.revision, desk.server.summary.url]);
 }

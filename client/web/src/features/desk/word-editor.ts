@@ -6,7 +6,7 @@ import type { Desk } from "./desk.ts";
 import { columnPicker, pasteField } from "./pasting.ts";
 import { codeOf, messageOf } from "./server.ts";
 import { field, hint, stack, warning, type Child } from "./widgets.ts";
-import { needsReview, warningsText, wordsView } from "./word-preview.ts";
+import { mustChange, needsReview, warningsText, wordsView } from "./word-preview.ts";
 
 /** The server takes 20,000 words. A list may have a blank line after each. */
 const PASTE_LIMITS = { lines: 40_000, characters: 2 ** 21 };
@@ -70,7 +70,7 @@ export class WordEditor {
   async reviewedWords(): Promise<string[]> {
     const wasSeen = this.#shown === this.#key();
     const preview = await this.#read();
-    if (preview.left_out.some(({ reason }) => reason === "long") || (!wasSeen && needsReview(preview))) {
+    if (preview.left_out.some(mustChange) || (!wasSeen && needsReview(preview))) {
       await this.#refresh();
       throw new Refused(t("desk.blockedWords.review"), "");
     }
@@ -144,8 +144,7 @@ export class WordEditor {
 
   /** Returns a function that rewrites the field with a preview's words, after some changes. */
   #replacer({ words, left_out }: WordsPreview): (changes: ReadonlyMap<string, string>) => void {
-    const long = left_out.filter(({ reason }) => reason === "long").map(({ text }) => text);
-    const lines = [...words.map(({ word }) => word), ...long];
+    const lines = [...words.map(({ word }) => word), ...left_out.filter(mustChange).map(({ text }) => text)];
     const allChanges = new Map<string, string>(); // the host may tick another word before the next preview arrives
     let expected = this.text;
     return (changes) => {

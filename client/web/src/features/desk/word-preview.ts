@@ -30,6 +30,11 @@ function mayBlockLonger(entry: PreviewedWord): boolean {
   return !entry.masked && !blocksLonger(entry) && entry.longer === undefined && [...entry.word].length > SHORT_LETTERS_MAX;
 }
 
+/** Whether an entry stands for words that it would not block. The list is not saved until the host changes it. */
+export function mustChange({ reason }: LeftOutWord): boolean {
+  return reason === "long" || reason === "syntax";
+}
+
 /** Whether the list may mean something else than its writer thinks. */
 export function needsReview({ words, left_out, table }: WordsPreview): boolean {
   const isOnePhrase = words.length === 1 && isPhrase(words[0]!.word);

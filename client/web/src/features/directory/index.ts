@@ -1,13 +1,14 @@
 // The directory: the panel in which players manage their group, find a listed one, or start one (docs/groups.md).
 // It needs the templates feature, which shows and follows groups, and has their texts.
 
-import { addTexts, h, openSheet, setText, t, translate } from "../../app.js";
+import { addTexts, h, setText, t, translate } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Directory, ListedGroup } from "../../protocol/api.gen.ts";
 import { explain, send } from "../groups/api.ts";
 import { openFoundDialog } from "../groups/found-dialog.ts";
 import { reportGroup } from "../groups/report.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import type { Templates } from "../templates/index.ts";
 import { openPanel } from "../templates/side-panel.ts";
 import { ListedCard } from "./card.ts";

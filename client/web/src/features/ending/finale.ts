@@ -1,12 +1,13 @@
 // Shows the ending: the picture, the film or the player's card, beside the totals and the podium.
 // The film also shows what was painted over, so it starts only when somebody chooses it.
 
-import { h, numberText, openSheet, t, userWords } from "../../app.js";
+import { h, numberText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import { confetti } from "../celebration/confetti.ts";
 import { choices } from "../share/choices.ts";
 import { pause } from "../share/media.ts";
 import { Preview, type Maker } from "../share/preview.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { archiveURL, makersOf, type Kind } from "./images.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Pace } from "./pace.ts";

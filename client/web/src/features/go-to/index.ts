@@ -1,8 +1,9 @@
 // The dialog that takes the player to coordinates, or to the spot of a link.
 
-import { addTexts, h, openSheet, setText, t } from "../../app.js";
+import { addTexts, h, setText, t } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { parseTile } from "./parse-tile.ts";
 import texts from "./texts.json";
 

@@ -1,6 +1,7 @@
 // The cards at the top of the panel "Groups": the player's group, the one that they visit, and the pinned one.
 
-import { copyLink, h, setText, spoken, t } from "../../app.js";
+import { h, setText, spoken, t } from "../../app.js";
+import { copyLink } from "../../page/base/copy.ts";
 import type { UI } from "../../page/base/ui.ts";
 import type { Group } from "../../protocol/api.gen.ts";
 import { button, filePicker } from "../templates/widgets.ts";

@@ -1,8 +1,9 @@
 // What editors do to a group's templates. Each change names the version that the editor saw, so the second of two editors hears of the first.
 
-import { h, openSheet, Refused, t } from "../../app.js";
+import { h, Refused, t } from "../../app.js";
 import type { Group, Template, TemplateEdit } from "../../protocol/api.gen.ts";
 import { clamp, type Point } from "../../protocol/grid.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import type { Draft } from "../templates/draft.ts";
 import type { Imported, Preset } from "../templates/import-dialog.ts";
 import { cutName, NAME_CHARS_MAX } from "../templates/links.ts";

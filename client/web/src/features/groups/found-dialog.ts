@@ -1,8 +1,9 @@
 // The dialog that founds a group. It also lists the groups that the player edits but does not follow.
 
-import { h, openSheet, t } from "../../app.js";
+import { h, t } from "../../app.js";
 import { isAnonymous } from "../../page/base/names.ts";
 import type { Group, MyGroups } from "../../protocol/api.gen.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { button } from "../templates/widgets.ts";
 import { send } from "./api.ts";
 import { listedSwitch, nameForm, openAccount } from "./forms.ts";

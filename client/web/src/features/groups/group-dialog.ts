@@ -1,9 +1,11 @@
 // The dialog about one group: its editors, leaving and reporting it, and the founder's tools.
 
-import { h, openSheet, setText, t, userWords } from "../../app.js";
+import { h, setText, t, userWords } from "../../app.js";
 import type { UI } from "../../page/base/ui.ts";
 import type { Group } from "../../protocol/api.gen.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { button, confirmButton } from "../templates/widgets.ts";
+import { recheckMs } from "../tile-story/recheck.ts";
 import { explain, send } from "./api.ts";
 import { listedSwitch, nameForm } from "./forms.ts";
 import type { Groups } from "./groups.ts";
@@ -75,4 +77,14 @@ export function openGroupDialog(groups: Groups, group: Group, ui: UI): void {
         ? confirmButton("group-dissolve", t("group.dissolve"), t("group.confirm"), () => void dissolve().catch(showError))
         : "",
       isFounder ? "" : button("group-report", t("group.report"), () => reportGroup(group, ui))));
+  const recheckEditors = async () => {
+    if (dialog.open && !document.hidden) await groups.tracker.fetch(id, 0);
+    const now = groups.tracker.all.find(({ record }) => record.id === id)?.record;
+    if (!dialog.open || now === undefined) return;
+    if (now.editors.join("\n") === group.editors.join("\n")) return recheckLater();
+    dialog.close();
+    openGroupDialog(groups, now, ui);
+  };
+  const recheckLater = (): void => void setTimeout(() => void recheckEditors(), recheckMs(groups.online));
+  recheckLater();
 }

@@ -84,6 +84,11 @@ export class Groups {
     return this.#list.settings.groupsOff;
   }
 
+  /** The number of people on the board. */
+  get online(): number {
+    return this.#page.session.people;
+  }
+
   get user(): string {
     return this.#page.session.user;
   }

@@ -1,7 +1,9 @@
 // The dialog for a link to templates that a chat may refuse. It offers a group, whose link is short.
 
-import { copyLink, h, openSheet, setText, t } from "../../app.js";
+import { h, setText, t } from "../../app.js";
+import { copyLink } from "../../page/base/copy.ts";
 import type { Group } from "../../protocol/api.gen.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import type { Entry } from "../templates/list.ts";
 import { button } from "../templates/widgets.ts";
 import { explain } from "./api.ts";

@@ -1,10 +1,11 @@
 // Loads a player's placements page by page, and the current colours of those tiles.
 
-import { fetchUserHistory, url } from "../../app.js";
+import { url } from "../../app.js";
 import type { UserTile } from "../../page/base/api.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { unpackImage } from "../../protocol/bytes.ts";
 import { CHUNK_TILES, chunkCol, chunkOf, chunkRow, tileIndex } from "../../protocol/grid.ts";
+import { fetchUserHistory } from "../user-history/api.ts";
 import { tally, type OwnTile } from "./tally.ts";
 
 /** The node's largest page. Each placement costs it one read. */

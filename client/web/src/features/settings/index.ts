@@ -1,9 +1,10 @@
 // The dialog with the player's preferences (page/base/prefs.ts), and the code that only some of them need.
 
-import { addTexts, element, h, openSheet, setText, t, translate } from "../../app.js";
+import { addTexts, element, h, setText, t, translate } from "../../app.js";
 import { COLOUR_MODES, type ColourMode } from "../../page/base/colours.ts";
 import { HOLD_AUTOMATIC, HOLD_CHOICES } from "../../page/base/prefs.ts";
 import type { SettingsHost } from "../../page/features.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { readyAlert } from "./ready-alert.ts";
 import texts from "./texts.json";
 

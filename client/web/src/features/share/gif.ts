@@ -9,6 +9,8 @@ const CODES_MAX = 4096;
 const BLOCK_BYTES_MAX = 255;
 /** The disposal method that leaves a frame under the next one. */
 const KEEP_FRAME = 1 << 2;
+/** The flag that says that a frame has a transparent index. */
+const HAS_TRANSPARENT = 1;
 
 const ascii = (text: string) => new TextEncoder().encode(text);
 const u16 = (v: number) => [v & 255, v >> 8];
@@ -16,6 +18,8 @@ const u16 = (v: number) => [v & 255, v >> 8];
 export class Gif {
   readonly #width: number;
   readonly #parts: BlobPart[] = [];
+  /** What the frames so far show. */
+  #screen: Uint8Array | undefined;
 
   /** The palette has up to 256 colours, as 0xRRGGBB. */
   constructor({ width, height }: Size, palette: readonly number[]) {
@@ -28,10 +32,14 @@ export class Gif {
 
   /** Adds a frame of palette indices, row by row. Its duration is a multiple of 10 ms. Rows that it lacks keep the frame before. */
   add(pixels: Uint8Array, ms: number): void {
-    const timing = [0x21, 0xf9, 4, KEEP_FRAME, ...u16(ms / 10), 0, 0];
+    const { changes, transparent } = changesOf(pixels, this.#screen);
+    this.#screen ??= new Uint8Array(pixels.length);
+    this.#screen.set(pixels);
+    const flags = transparent === undefined ? KEEP_FRAME : KEEP_FRAME | HAS_TRANSPARENT;
+    const timing = [0x21, 0xf9, 4, flags, ...u16(ms / 10), transparent ?? 0, 0];
     const size = [...u16(this.#width), ...u16(pixels.length / this.#width)];
     const bytes = [...timing, 0x2c, 0, 0, 0, 0, ...size, 0, Math.log2(COLOURS)];
-    const data = compress(pixels);
+    const data = compress(changes);
     for (let i = 0; i < data.length; i += BLOCK_BYTES_MAX) {
       const block = data.slice(i, i + BLOCK_BYTES_MAX);
       bytes.push(block.length, ...block);
@@ -43,6 +51,21 @@ export class Gif {
   finish(): Blob {
     return new Blob([...this.#parts, ";"], { type: "image/gif" });
   }
+}
+
+/**
+ * Gives the pixels that the screen already shows a transparent index, because long runs compress to almost nothing.
+ * The first frame stays opaque, and so does one whose changes need every index.
+ */
+function changesOf(pixels: Uint8Array, screen: Uint8Array | undefined): { changes: Uint8Array; transparent?: number } {
+  if (screen === undefined) return { changes: pixels };
+  const needed = new Uint8Array(COLOURS);
+  for (let i = 0; i < pixels.length; i++) {
+    if (pixels[i] !== screen[i]) needed[pixels[i]!] = 1;
+  }
+  const transparent = needed.lastIndexOf(0);
+  if (transparent < 0) return { changes: pixels };
+  return { changes: pixels.map((index, i) => (index === screen[i] ? transparent : index)), transparent };
 }
 
 /** A caption's colours are rounded to multiples of this, so that soft edges do not use up the palette. */

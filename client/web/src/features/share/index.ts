@@ -1,12 +1,14 @@
 // The dialog that shares a spot as a picture, a film or a link, and saves the whole board (docs/templates.md).
 
-import { copyLink, h, openSheet, serverNow, t, url } from "../../app.js";
+import { h, serverNow, t, url } from "../../app.js";
 import { chunksToFollow } from "../../engine/subscription.ts";
+import { copyLink } from "../../page/base/copy.ts";
 import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
 import { overlap, sentWhole, shownArea } from "../../protocol/settings.ts";
 import { loadLogo } from "../about/attachments.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { captionLines } from "./caption.ts";
 import { choices } from "./choices.ts";
 import { makeFilm, makePicture } from "./media.ts";

@@ -151,7 +151,8 @@ export class StampStep {
     const desk = this.#desk;
     const started = await this.#start();
     const job = await finish(desk, started, (j) => j.done, async () => (await desk.server.get<Job[]>("jobs")).find((j) => j.id === started.id));
-    desk.showNotice("good", t("stamp.done", { n: job.placed }), undoButton(desk, job, job));
+    const text = job.waits ? t("stamp.waits", { n: job.placed }) : t("stamp.done", { n: job.placed });
+    desk.showNotice("good", text, undoButton(desk, job, job));
     requestAnimationFrame(() => desk.overlay.frame(job.rect)); // by then a phone's sheet has its full height again
   }
 

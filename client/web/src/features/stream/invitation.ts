@@ -1,5 +1,5 @@
 // Builds and parses the projector's link. The desk bundles this file. It uses no DOM.
-// The host's choices are in the fragment, which no server or cache sees: #join=ADDRESS&code=ROOM-CODE.
+// The host's choices are in the fragment, which no server or cache sees: #pass=PASS&join=ADDRESS&code=ROOM-CODE.
 
 const LOCAL_HOST = /^((.+\.)?localhost\.?|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
 export const isLocal = (address: string) => LOCAL_HOST.test(new URL(address).hostname);
@@ -13,9 +13,13 @@ function isWebAddress(text: string): boolean {
   }
 }
 
-/** Returns the projector's link on the page at `base`. `join` is the address for guests, and `code` a room code to show, or "". */
-export function projectorLink(base: string, join: string, code: string): string {
-  const choices = new URLSearchParams({ ...(join !== base && { join }), ...(code !== "" && { code }) }).toString();
+/**
+ * Returns the projector's link on the page at `base`. `join` is the address for guests, and `code` a room code to show,
+ * or "". With `pass`, a browser that is not signed in may watch a private board.
+ */
+export function projectorLink(base: string, join: string, code: string, pass = ""): string {
+  const given = { ...(pass !== "" && { pass }), ...(join !== base && { join }), ...(code !== "" && { code }) };
+  const choices = new URLSearchParams(given).toString();
   return new URL(`?view=stream${choices && `#${choices}`}`, base).href;
 }
 

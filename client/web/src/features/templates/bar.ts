@@ -1,8 +1,9 @@
 // What a template adds to the page's bar: a line with its progress and the choice of one colour, and the button that paints.
 
-import { element, h, numberText, openSheet, setText, t, translate } from "../../app.js";
+import { element, h, numberText, setText, t, translate } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { Groups } from "../groups/groups.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import type { TemplateGuide } from "./guide.ts";
 import type { TemplateList } from "./list.ts";
 import { percentOf } from "./template.ts";

@@ -1,9 +1,10 @@
 // The dialog that turns a picture into a template: its width and background, a preview, and the time that it takes.
 
-import { h, openSheet, spoken, t } from "../../app.js";
+import { h, spoken, t } from "../../app.js";
 import type { Size } from "../../engine/scene.ts";
 import { NUMBER_FIELD } from "../../page/base/typed.ts";
 import type { Settings } from "../../protocol/settings.ts";
+import { openSheet } from "../sheet/sheet.ts";
 import { findBackground } from "./background.ts";
 import { cutName, NAME_CHARS_MAX } from "./links.ts";
 import { canvasOf, readImage, render } from "./picture.ts";

@@ -1,6 +1,7 @@
 // Templates: pictures that players paint from (docs/templates.md). This file connects the list, the guide, the panels and the groups.
 
-import { addTexts, copyLink, t } from "../../app.js";
+import { addTexts, t } from "../../app.js";
+import { copyLink } from "../../page/base/copy.ts";
 import { linkTo, viewOfLink } from "../../page/board/address.ts";
 import type { PageParts, TemplateProgress } from "../../page/features.ts";
 import type { Area, Settings } from "../../protocol/settings.ts";

@@ -1,6 +1,7 @@
 // The side panel, which templates, groups and rankings share. Each of them bundles this file, so it holds no state.
 
-import { addSheet, element } from "../../app.js";
+import { element } from "../../app.js";
+import { addSheet } from "../sheet/sheet.ts";
 
 /** A window with room for the side panel. style.css has the same query. */
 const WIDE = "(min-width: 1000px) and (min-height: 481px)";

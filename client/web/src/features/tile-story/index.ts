@@ -10,6 +10,7 @@ import type { TileCardEvents } from "../../page/board/tile-card.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";
 import type { Tiles } from "../../protocol/wire.ts";
 import { fetchTile, fetchTileHistory, type TileDetails } from "./details.ts";
+import { recheckMs } from "./recheck.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -38,6 +39,8 @@ export class TileStory {
   #tile: Point | null = null;
   #request = 0; // answers to earlier requests are ignored
   #reloadTimer = 0;
+  #recheckTimer = 0;
+  #listed = ""; // identifies the earlier placements on screen
   #reported = ""; // identifies the details that events.loaded saw last
 
   constructor(palette: Palette, events: TileCardEvents) {
@@ -89,9 +92,32 @@ export class TileStory {
     const request = ++this.#request;
     const tile = this.#tile;
     if (tile === null) return;
+    this.#recheckLater();
     const details = await fetchTile(tile.x, tile.y).catch(() => null);
     if (request !== this.#request) return;
     if (details === null) this.#reloadTimer = window.setTimeout(() => void this.#load(), RETRY_MS);
+    this.#show(tile, details);
+  }
+
+  #recheckLater(): void {
+    clearTimeout(this.#recheckTimer);
+    this.#recheckTimer = window.setTimeout(() => void this.#recheck(), recheckMs(this.#events.people()));
+  }
+
+  /** Shows the names that have changed. If nothing has, or a request fails, the card stays as it is. */
+  async #recheck(): Promise<void> {
+    const [tile, request] = [this.#tile, this.#request];
+    if (tile === null) return;
+    this.#recheckLater();
+    if (document.hidden) return;
+    const details = await fetchTile(tile.x, tile.y).catch(() => null);
+    if (request !== this.#request || details === null) return;
+    if (JSON.stringify(details) !== this.#reported) this.#show(tile, details);
+    await this.#fetchPast();
+  }
+
+  /** Shows a tile's details; null says that they cannot be loaded. */
+  #show(tile: Point, details: TileDetails | null): void {
     const who = details === null ? t("tile.away") : tileWords(details, serverNow());
     const byUser = details?.kind === "user" ? details : details?.painter;
     this.#setDetails(who, details?.placed ? timeWords((byUser ?? details).atMs) : "", byUser?.user, byUser?.displayName);
@@ -105,12 +131,20 @@ export class TileStory {
   }
 
   async #loadPast(): Promise<void> {
+    this.#pastList.replaceChildren();
+    this.#listed = "";
+    await this.#fetchPast();
+  }
+
+  async #fetchPast(): Promise<void> {
     const tile = this.#tile;
     if (tile === null || !this.#past.open) return;
-    this.#pastList.replaceChildren();
     const isNewest = this.#pastRequests.ask();
     const past = await fetchTileHistory(tile.x, tile.y, PAST_MAX).catch(() => null);
     if (this.#tile !== tile || !isNewest()) return;
+    const listed = JSON.stringify(past);
+    if (listed === this.#listed || (past === null && this.#listed !== "")) return;
+    this.#listed = listed;
     const items = (past ?? []).map((d) => {
       const words = t("tile.past", { colour: this.#palette.name(d.colour), what: tileWords(d, serverNow()) });
       return h("li", { title: timeWords(d.atMs) }, this.#palette.chip(d.colour), h("span", {}, hiddenWords(words, d.hidden)));

@@ -1,12 +1,16 @@
 // The card that lists one user's placements, newest first, and outlines them on the board.
 
 import {
-  addTexts, agoWords, element, fetchUserHistory, h, hiddenWords, Refused, serverNow, setText, t, timeWords, userWords,
+  addTexts, agoWords, element, h, hiddenWords, Refused, serverNow, setText, t, timeWords, userWords,
 } from "../../app.js";
 import type { UserTile } from "../../page/base/api.ts";
 import type { Palette } from "../../page/board/palette.ts";
+import type { RemoteSession } from "../../page/board/remote.ts";
 import type { Stage } from "../../page/board/stage.ts";
+import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
+import { recheckMs } from "../tile-story/recheck.ts";
+import { fetchUserHistory, isCurrentName } from "./api.ts";
 import texts from "./texts.json";
 
 addTexts(texts);
@@ -17,6 +21,7 @@ const TILES_MAX = 1000;
 export class UserHistory {
   readonly #stage: Stage;
   readonly #palette: Palette;
+  readonly #session: RemoteSession;
   readonly #goTo: (tile: Point) => void;
   readonly #card = element("trail", HTMLElement);
   readonly #title = element("trail-title", HTMLElement);
@@ -27,10 +32,12 @@ export class UserHistory {
   #tiles: UserTile[] = [];
   #next = ""; // the cursor of the next page
   #request = 0; // replies to earlier requests are ignored
+  #recheckTimer = 0;
 
-  constructor(stage: Stage, palette: Palette, goTo: (tile: Point) => void) {
+  constructor({ stage, palette, session }: PageParts, goTo: (tile: Point) => void) {
     this.#stage = stage;
     this.#palette = palette;
+    this.#session = session;
     this.#goTo = goTo;
     element("trail-close", HTMLButtonElement).addEventListener("click", () => this.close());
     this.#more.addEventListener("click", () => void this.#loadPage());
@@ -43,19 +50,34 @@ export class UserHistory {
     setText(this.#title, t("trail.title", { user: userWords(user) }));
     this.#card.hidden = false;
     void this.#loadPage();
+    this.#recheckLater();
+  }
+
+  #recheckLater(): void {
+    this.#recheckTimer = window.setTimeout(() => void this.#recheck(), recheckMs(this.#session.people));
+  }
+
+  /** Closes the card once its user is renamed or erased. */
+  async #recheck(): Promise<void> {
+    this.#recheckLater();
+    if (document.hidden || this.#tiles.length === 0) return;
+    const request = this.#request;
+    const isCurrent = await isCurrentName(this.#user).catch(() => true);
+    if (!isCurrent && request === this.#request) this.close(this.#card.contains(document.activeElement));
   }
 
   /** Closes the card. Returns false if it was not open. */
-  close(): boolean {
+  close(focusBoard = true): boolean {
     if (this.#card.hidden) return false;
     this.#card.hidden = true;
     this.#clear();
-    this.#stage.canvas.focus();
+    if (focusBoard) this.#stage.canvas.focus();
     return true;
   }
 
   #clear(): void {
     this.#request++;
+    clearTimeout(this.#recheckTimer);
     this.#tiles = [];
     this.#next = "";
     this.#list.replaceChildren();

@@ -115,18 +115,6 @@ export interface UserTile {
   readonly hidden?: boolean; // only the staff sees it
 }
 
-/** One page of a user's placements, newest first. next is the cursor of the next page, or "". */
-export interface UserPage {
-  readonly items: readonly UserTile[];
-  readonly next: string;
-}
-
-export async function fetchUserHistory(user: string, page: string, limit = 50): Promise<UserPage> {
-  const { items, next } = await fetchHistory(`users/${encodeURIComponent(user)}`, page, limit);
-  const tiles = items.map(({ x, y, colour = 0, at_ms: atMs = 0, hidden = false }) => ({ x, y, colour, atMs, hidden }));
-  return { items: tiles as UserTile[], next };
-}
-
 /** Signs in anonymously. A user who is already signed in keeps their identity. */
 export async function signInAnonymously(): Promise<void> {
   await request("anonymous", { method: "POST" });

@@ -1,4 +1,5 @@
 // Copies links, with a fallback for plain HTTP, where the Clipboard API is unavailable.
+// It has no state, so features may import it.
 
 import { element } from "./dom.ts";
 

@@ -341,7 +341,8 @@ export class Input {
   #keyDown(e: KeyboardEvent): void {
     if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented) return;
     const target = e.target as HTMLElement;
-    if (target.closest("dialog, input:not([type=radio]), textarea, select") !== null) return;
+    // The gate of a private board gives the body the class "gated".
+    if (target.closest(".gated, dialog, input:not([type=radio]), textarea, select") !== null) return;
     const onControl = target.closest("button, input, a, summary") !== null; // these handle arrows and Enter themselves
     const hasCursor = this.#hasCursor && target === this.#canvas; // the board was focused by keyboard
     const key = keyOf(e, hasCursor);

@@ -107,6 +107,7 @@ export class Placing {
         this.select(null);
       },
       user: () => session.user,
+      people: () => session.people,
       openUser: (user) => {
         this.select(null);
         this.onWhose(user); // opens the list of this user's tiles

@@ -48,6 +48,8 @@ export class RemoteSession {
   onEvent: (event: Exclude<EngineEvent, { kind: "answer" }>) => void = () => {};
   /** Whether the visitor is not signed in, but gets an anonymous identity from `join`. */
   guest = false;
+  /** The number of people online, as the node last reported it. */
+  people = 0;
   /**
    * Signs a guest in. The promise settles when the session has the new user, or signing in has failed. It does nothing
    * unless `guest` is set.
@@ -309,6 +311,7 @@ export class RemoteSession {
       if (event.kind === "accepted") {
         this.#justPlaced = [{ ...event.tile, atMs: this.cooldown.serverMs ?? 0 }, ...this.justPlaced];
       }
+      if (event.kind === "online") this.people = event.people;
       if (event.kind !== "answer") {
         this.onEvent(event);
         continue;

@@ -16,6 +16,8 @@ export interface TileCardEvents {
   selectColour(): void;
   /** Returns the player's own name. */
   user(): string;
+  /** Returns how many people are online. */
+  people(): number;
   /** The player wants to see all tiles of this user. */
   openUser(user: string): void;
   /** The tile's story has loaded. `who` is the text that says who placed the tile. */

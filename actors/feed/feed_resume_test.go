@@ -1,0 +1,100 @@
+package feed
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/wire"
+)
+
+// placeFor makes a frame with one placement every TickMs, for some seconds.
+func (f *subscriberFixture) placeFor(seconds int) {
+	for range seconds * 1000 / TickMs {
+		f.frame(chunk0, f.feed.FrameNumber()+1, tile(1, 2))
+	}
+}
+
+// comeBack opens a session whose client was up to date missedMs ago, and returns its socket after the subscription.
+func (f *subscriberFixture) comeBack(id wire.SessionID, missedMs uint64) *testConn {
+	c := f.open(id, "")
+	c.sent = nil
+	f.toSubscriber(FromClient{Session: id, Message: &wire.Subscribe{Whole: true, Resume: wire.ResumeAfter(77, missedMs)}})
+	return c
+}
+
+// Without this, each viewer of a dead node would need hundreds of chunks repaired for itself alone.
+func TestViewersOfAnotherNodeShareWhatTheyMissed(t *testing.T) {
+	f := newSubscriberFixture(t)
+	f.placeFor(20)
+	first, second := f.comeBack(1, 5050), f.comeBack(2, 5100)
+	if len(first.sent) != 1 || len(second.sent) != 1 || &first.sent[0][0] != &second.sent[0][0] {
+		t.Fatalf("%d and %d writes, want the same bytes in one write each", len(first.sent), len(second.sent))
+	}
+	f.placeFor(1)
+	got := first.take(t)
+	base := got[0].(*wire.Base)
+	ageMs := int64(200-base.Tick) * TickMs
+	if base.Resumed || ageMs < 5050+rewindMarginMs || ageMs > 6050+rewindMarginMs {
+		t.Errorf("the base %+v is %d ms old, want the missed time and the margin", base, ageMs)
+	}
+	if want := []wire.ChunkAt{{Chunk: chunk0, Sequence: base.Tick}}; !slices.Equal(base.Chunks, want) {
+		t.Errorf("the base has %v, want %v", base.Chunks, want)
+	}
+	for i, m := range got[1:] {
+		if tick := m.(*wire.Frame).Tick; tick != base.Tick+1+uint64(i) {
+			t.Fatalf("frame %d after the base of tick %d has tick %d", i, base.Tick, tick)
+		}
+	}
+	if last := base.Tick + uint64(len(got)-1); last != 210 {
+		t.Errorf("the frames end at tick %d, want 210", last)
+	}
+	later := f.comeBack(3, 6050).take(t)
+	if last := later[len(later)-1].(*wire.Frame).Tick; last != 210 {
+		t.Errorf("a later viewer's frames end at tick %d, want 210", last)
+	}
+}
+
+// An operator may well change a setting just before a node dies, or before a rolling restart.
+func TestRewindReachesBackBeyondNewSettings(t *testing.T) {
+	f := newSubscriberFixture(t)
+	f.placeFor(20)
+	f.change(func(s *board.Settings) { s.Announcement = "One node restarts now" })
+	f.placeFor(1)
+	got := f.comeBack(1, 5000).take(t)
+	base, frames := got[0].(*wire.Base), uint64(len(got)-1)
+	if base.Tick > 210-5000/TickMs || base.Tick+frames != 210 {
+		t.Errorf("got the base of tick %d and %d frames, want at least 5 s of frames, up to tick 210", base.Tick, frames)
+	}
+}
+
+func TestReturningViewerGetsTheNewestBase(t *testing.T) {
+	for name, c := range map[string]struct {
+		missedMs uint64
+		before   func(*subscriberFixture)
+	}{
+		"from before the node's start": {30_000, func(*subscriberFixture) {}},
+		"from before the ring":         {ringAgeMsMax, func(f *subscriberFixture) { f.placeFor(60) }},
+		"after an absurd time":         {1 << 63, func(*subscriberFixture) {}},
+		"from before a new size": {5000, func(f *subscriberFixture) {
+			f.change(func(s *board.Settings) { s.Width = 60 })
+			f.placeFor(1)
+		}},
+		"after too many bytes": {5000, func(f *subscriberFixture) {
+			for i := range uint64(rewindBytesMax/imageBytes + 1) {
+				f.image(chunk1, (i+1)*board.ChunkTiles, tile(1, 2))
+				f.toFeed(Tick{})
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newSubscriberFixture(t)
+			f.placeFor(20)
+			c.before(f)
+			base := onlyMessage[*wire.Base](t, f.comeBack(1, c.missedMs).take(t))
+			if base.Tick != f.feed.FrameNumber() || base.Resumed {
+				t.Errorf("got %+v, want the base of tick %d", base, f.feed.FrameNumber())
+			}
+		})
+	}
+}
