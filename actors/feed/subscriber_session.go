@@ -17,9 +17,9 @@ type session struct {
 	id              wire.SessionID
 	conn            wire.Conn
 	user            board.UserID
-	nextTurn        uint64          // the number of the user's next placement, from the answers so far
-	orderIndex      int             // index in Subscriber.order
-	chunks          *wire.ChunkRect // the subscribed chunks; nil if whole is set, or the session is idle
+	nextTurn        uint64         // the number of the user's next placement, from the answers so far
+	orderIndex      int            // index in Subscriber.order
+	chunks          wire.ChunkRect // the subscribed chunks, unless whole is set
 	state           sessionState
 	shard           uint8                    // of the user
 	whole           bool                     // the session subscribes to the whole board
@@ -50,15 +50,7 @@ const (
 
 // follows reports whether the session's subscription includes a chunk.
 func (sess *session) follows(c board.ChunkID) bool {
-	return sess.whole || containsChunk(sess.area(), c)
-}
-
-// area returns the subscribed chunks. It is empty if the session is idle, or follows the whole board.
-func (sess *session) area() wire.ChunkRect {
-	if sess.chunks == nil {
-		return wire.ChunkRect{}
-	}
-	return *sess.chunks
+	return sess.whole || containsChunk(sess.chunks, c)
 }
 
 func containsChunk(r wire.ChunkRect, c board.ChunkID) bool {

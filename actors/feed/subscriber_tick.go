@@ -100,7 +100,7 @@ func (s *Subscriber) retry(wallMs int64, sess *session) {
 func (s *Subscriber) heartbeat(wallMs int64, sess *session) wire.Prepared {
 	hashes := s.hashes
 	if !sess.whole {
-		hashes = s.hashesOf(sess.area())
+		hashes = s.hashesOf(sess.chunks)
 	}
 	return wire.Prepare(&wire.Heartbeat{
 		Tick: s.frameNumber, ServerTimeMs: wallMs, Online: uint64(s.online), Hashes: hashes,
