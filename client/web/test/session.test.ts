@@ -203,14 +203,14 @@ test("a crowd spreads its reconnects, but a page with a tile under way comes bac
     f.heartbeat(100_000);
     if (placing) f.placements.place(60, 60, 4);
     f.close();
-    assert.equal(Math.round(f.waitMs() / 1000), placing ? 1 : 20);
+    assert.equal(Math.round(f.waitMs() / 1000), placing ? 1 : 10);
   }
 });
 
 test("a crowd spreads wider with each failure, so that an outage ends without a stampede", async () => {
   const f = await liveFixture();
   f.random = 0.999;
-  f.heartbeat(50_000);
+  f.heartbeat(100_000);
   const waits: number[] = [];
   for (let i = 0; i < 4; i++) {
     f.close();

@@ -24,7 +24,8 @@ import { Timers } from "./timers.ts";
 const HELLO_MS_MAX = 15_000; // a connection that delivers no Hello in this time is dropped
 const BACKOFF_MS_BASE = 1000;
 const BACKOFF_MS_MAX = 30_000;
-const SPREAD_MS_PER_PERSON = 0.2; // spreads the reconnects or requests of 100,000 people over 20 s
+const RECONNECT_MS_PER_PERSON = 0.1; // spreads the first reconnects of 100,000 people over 10 s
+const REQUEST_MS_PER_PERSON = 0.2; // spreads the requests of 100,000 people over 20 s
 const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the backoff
 const HEARTBEAT_MS_MIN = 1000; // the interval that Hello announces is clamped to this range
 const HEARTBEAT_MS_MAX = 120_000;
@@ -254,7 +255,7 @@ export class Session {
     // outage does not end in a stampede.
     // `armed` is the newest placement in the queue, so it is null only if the queue is empty.
     const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
-    const crowdMs = placing ? 0 : this.#online * SPREAD_MS_PER_PERSON;
+    const crowdMs = placing ? 0 : this.#online * RECONNECT_MS_PER_PERSON;
     let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE) * 2 ** this.#attempts);
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
@@ -356,7 +357,7 @@ export class Session {
     this.#events.settings(s);
     this.placements.recheck(s);
     // New settings can make every page fetch its saved turns. Jitter spreads those requests.
-    const jitterMs = this.#online * SPREAD_MS_PER_PERSON * this.#deps.random();
+    const jitterMs = this.#online * REQUEST_MS_PER_PERSON * this.#deps.random();
     this.placements.turnCounter.setSettings(s, SETTINGS_ACTIVE_MS + jitterMs);
   }
 
