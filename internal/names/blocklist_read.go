@@ -121,7 +121,7 @@ func ReadWords(text string, columns []pasted.Column) (*WordList, error) {
 	}
 	seen := map[string]bool{}
 	for _, line := range lines {
-		if table != nil && line.Number == table.headingLine {
+		if table != nil && line.Number <= table.headingLine { // a title may stand above the headings
 			list.LeftOut = append(list.LeftOut, LeftOutWord{line.Number, pasted.Shorten(line.Text), WordIsHeading})
 			continue
 		}

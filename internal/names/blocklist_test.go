@@ -117,6 +117,8 @@ func TestReadWords(t *testing.T) {
 		"rat\t3\ntoad\t1":                plain + ` ["word" ""]`,
 		"1,rat,mild\n2,toad,strong":      plain + ` ["" "word" ""]`,
 		"Word;Note\nrat;rude\ntoad;ugly": `[rat toad] [{1 Word;Note heading}] ["word" ""]`,
+		"Pets,\nword,note\nrat,rude":     `[rat] [{1 Pets, heading} {2 word,note heading}] ["word" ""]`,
+		"newt\nrat,3\ntoad,1":            `[newt rat toad] [] ["word" ""]`,
 		"a,x\nb,y\nc,x\nd,y\nold":        `[a b c d old] [] ["word" ""]`,
 		"rat,toad\nnewt,88":              `[rat toad newt 88] [] ["word" "word"]`,
 		"rat,88\ntoad":                   "[rat 88 toad] []",
