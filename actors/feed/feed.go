@@ -105,7 +105,7 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		reply := RepairReply{Session: m.Session, RepairID: m.RepairID, Chunks: m.Chunks, Prepared: prepared}
 		f.emit(ToSubscriber{m.Subscriber, reply})
 	case GetResume:
-		f.emit(ToSubscriber{m.Subscriber, ResumeReply{Session: m.Session, Messages: f.resume(wallMs, m.From)}})
+		f.emit(ToSubscriber{m.Subscriber, ResumeReply{Session: m.Session, Messages: f.resume(m.From, m.OpenedAtMs)}})
 	case GetSequences:
 		reply := SequencesReply{Tick: f.frameNumber, Rules: f.rules, Table: f.table, Hashes: f.hashes}
 		f.emit(ToSubscriber{m.Subscriber, reply})

@@ -47,6 +47,7 @@ type GetResume struct {
 	Subscriber int
 	Session    wire.SessionID
 	From       wire.Resume
+	OpenedAtMs int64 // when the client connected; a time in From counts back from then
 }
 
 // GetSequences asks for the sequence and the hash of every chunk. From: a subscriber that starts. Answer:

@@ -16,7 +16,7 @@ const (
 	ringAgeMsMax = 60_000
 	ringBytesMax = 4 << 20
 	// rewindMarginMs is how much earlier a rewind begins than the client asks for. The client's last node may have been
-	// behind this node, and the request has taken time.
+	// behind this node, and a busy node notices a new session late.
 	rewindMarginMs = 3000
 	// rewindBytesMax limits a rewind. A client that has missed more gets the newest base, and asks for repairs.
 	rewindBytesMax = 256 << 10
@@ -101,14 +101,14 @@ func (f *Feed) wholeBase() wire.Prepared {
 
 // resume returns the messages that answer a returning client's subscription, or nil if the client needs the newest
 // base.
-func (f *Feed) resume(wallMs int64, from wire.Resume) []wire.Prepared {
+func (f *Feed) resume(from wire.Resume, openedAtMs int64) []wire.Prepared {
 	if f.nextRules != nil {
 		// A subscriber that has just started may already have sent nextRules to the client, in wire.Hello. If those
 		// settings shrink the board, the client has dropped chunks. Only a new base gives it their sequences again.
 		return nil
 	}
 	if missedMs, ok := from.MissedMs(); ok {
-		rewound := f.ring.rewind(wallMs - int64(min(missedMs, ringAgeMsMax)) - rewindMarginMs)
+		rewound := f.ring.rewind(openedAtMs - int64(min(missedMs, ringAgeMsMax)) - rewindMarginMs)
 		if rewound == nil {
 			return nil
 		}

@@ -55,6 +55,20 @@ func TestViewersOfAnotherNodeShareWhatTheyMissed(t *testing.T) {
 	}
 }
 
+// A busy node handles a subscription long after the client has measured its absence.
+func TestRewindIncludesTheTimeThatASubscriptionWaited(t *testing.T) {
+	f := newSubscriberFixture(t)
+	f.placeFor(20)
+	conn := f.open(1, "")
+	conn.take(t)
+	f.placeFor(10)
+	f.toSubscriber(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true, Resume: wire.ResumeAfter(77, 5000)}})
+	base := conn.take(t)[0].(*wire.Base)
+	if beforeMs := (200 - int64(base.Tick)) * TickMs; beforeMs < 5000 || beforeMs > 6000+rewindMarginMs {
+		t.Errorf("the base is from %d ms before the client connected, want the missed time and the margin", beforeMs)
+	}
+}
+
 // An operator may well change a setting just before a node dies, or before a rolling restart.
 func TestRewindReachesBackBeyondNewSettings(t *testing.T) {
 	f := newSubscriberFixture(t)

@@ -164,6 +164,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 	sess := &session{
 		id:              m.Session,
 		conn:            m.Conn,
+		openedAtMs:      wallMs,
 		user:            m.Person.User,
 		shard:           uint8(m.Person.User.Shard()),
 		newcomer:        newcomerOf(wallMs, m.Person),
@@ -256,7 +257,7 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 		sess.state = sessionResuming
 		sess.requestedAtMs = wallMs
 		s.markUnsettled(sess)
-		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume}})
+		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume, OpenedAtMs: sess.openedAtMs}})
 		return
 	}
 	s.sendBase(sess)

@@ -16,6 +16,7 @@ import (
 type session struct {
 	id              wire.SessionID
 	conn            wire.Conn
+	openedAtMs      int64
 	user            board.UserID
 	nextTurn        uint64         // the number of the user's next placement, from the answers so far
 	orderIndex      int            // index in Subscriber.order
