@@ -18,18 +18,15 @@ type remotePlacements [64]remoteStripe
 type remoteStripe struct {
 	mu      sync.Mutex // guards the maps
 	tracked map[wire.SessionID]*remotePlacement
-	// replaced has each session's newest resent placement that the client has not retried, but followed by another
-	// placement. Its copies may still get answers.
-	replaced map[wire.SessionID]board.PlaceRequest
+	surplus map[wire.SessionID]surplusCopies // of each session's newest resent placement
 }
 
-// beginAttempt updates replaced for a placement that the client has just sent. The caller holds s.mu.
-func (s *remoteStripe) beginAttempt(id wire.SessionID, nonce uint64) {
-	if p := s.tracked[id]; p != nil && p.resent && p.message.Request.Nonce != nonce {
-		s.replaced[id] = p.message.Request
-	} else if s.replaced[id].Nonce == nonce {
-		delete(s.replaced, id) // a retry must be able to get a refusal
-	}
+// surplusCopies counts the copies of a placement that this node has added to those of the client. The count outlives
+// the tracked placement, because the client may retry, or place again, before all copies are answered.
+type surplusCopies struct {
+	nonce  uint64
+	colour board.Colour
+	count  int
 }
 
 type remotePlacement struct {
@@ -51,27 +48,10 @@ func (t *remotePlacements) add(m user.PlaceTile, to string) {
 	defer stripe.mu.Unlock()
 	if stripe.tracked == nil {
 		stripe.tracked = map[wire.SessionID]*remotePlacement{}
-		stripe.replaced = map[wire.SessionID]board.PlaceRequest{}
+		stripe.surplus = map[wire.SessionID]surplusCopies{}
 	}
-	stripe.beginAttempt(id, m.Request.Nonce)
 	stripe.tracked[id].callOnTurn(0, 0)
 	stripe.tracked[id] = &remotePlacement{message: m, to: to}
-}
-
-// dropIfAwaitsRetry stops tracking a session's placement if the client has been told to retry it. nonce is that of the
-// placement that the client has just sent.
-//
-// A resent placement stays tracked after a refusal or "unknown". If the client's retry goes to another node, add
-// replaces the entry. If the retry goes to a local shard, Place drops the entry here. A leftover entry would make
-// recordAnswer turn every refusal of the retry into "unknown".
-func (t *remotePlacements) dropIfAwaitsRetry(id wire.SessionID, nonce uint64) {
-	stripe := t.stripe(id)
-	stripe.mu.Lock()
-	defer stripe.mu.Unlock()
-	stripe.beginAttempt(id, nonce)
-	if p := stripe.tracked[id]; p != nil && p.awaitsRetry {
-		delete(stripe.tracked, id)
-	}
 }
 
 // forget removes a session or waiter that has ended.
@@ -81,40 +61,46 @@ func (t *remotePlacements) forget(id wire.SessionID) {
 	defer stripe.mu.Unlock()
 	stripe.tracked[id].callOnTurn(0, 0)
 	delete(stripe.tracked, id)
-	delete(stripe.replaced, id)
+	delete(stripe.surplus, id)
 }
 
-// recordAnswer records the outcome of a placement, and returns the outcome that the client gets. A refusal would
-// mislead the client if another copy of the placement may still be accepted. In that case the client gets "unknown"
-// instead, and retries.
+// recordAnswer records the outcome of a placement, and returns the outcome that the client gets. A client gives up once
+// each of its own copies is refused, but a surplus copy might still be accepted. So for each surplus copy, one refusal
+// becomes "unknown", and the client retries.
 func (t *remotePlacements) recordAnswer(id wire.SessionID, outcome board.PlaceOutcome) board.PlaceOutcome {
 	stripe := t.stripe(id)
 	stripe.mu.Lock()
 	defer stripe.mu.Unlock()
+	if p := stripe.tracked[id]; p != nil && p.message.Request.Nonce == outcome.Nonce {
+		if outcome.Verdict != board.VerdictRefused {
+			p.callOnTurn(0, 0)
+		}
+		switch {
+		case outcome.Verdict == board.VerdictCharged: // provisional: "accepted" will follow
+		case p.resent && outcome.Verdict != board.VerdictAccepted:
+			p.awaitsRetry = true // the entry stays, because another copy may still need OnTurn
+		default:
+			delete(stripe.tracked, id)
+		}
+	}
 	// CodeSuperseded says that the turn is already used, so no copy can be accepted any more.
 	refusesOnlyOneCopy := outcome.Verdict == board.VerdictRefused && outcome.Code != board.CodeSuperseded
-	p := stripe.tracked[id]
-	if p == nil || p.message.Request.Nonce != outcome.Nonce { // the outcome is not for the tracked placement
-		if earlier, found := stripe.replaced[id]; found && earlier.Nonce == outcome.Nonce && refusesOnlyOneCopy {
-			return user.UnknownInsteadOf(outcome, earlier.Colour)
-		}
+	surplus := stripe.surplus[id]
+	if !refusesOnlyOneCopy || surplus.count == 0 || surplus.nonce != outcome.Nonce {
 		return outcome
 	}
-	if outcome.Verdict != board.VerdictRefused {
-		p.callOnTurn(0, 0)
+	surplus.count--
+	stripe.surplus[id] = surplus
+	return user.UnknownInsteadOf(outcome, surplus.colour)
+}
+
+// addSurplus counts one more copy of a session's placement. The caller holds s.mu.
+func (s *remoteStripe) addSurplus(id wire.SessionID, request board.PlaceRequest) {
+	surplus := s.surplus[id]
+	if surplus.nonce != request.Nonce {
+		surplus.count = 0
 	}
-	if outcome.Verdict == board.VerdictCharged {
-		return outcome // the outcome is provisional: "accepted" will follow
-	}
-	if p.resent && outcome.Verdict != board.VerdictAccepted {
-		p.awaitsRetry = true // the entry stays, because the other copies get answers too
-	} else {
-		delete(stripe.tracked, id)
-	}
-	if p.resent && refusesOnlyOneCopy {
-		return user.UnknownInsteadOf(outcome, p.message.Request.Colour)
-	}
-	return outcome
+	s.surplus[id] = surplusCopies{nonce: request.Nonce, colour: request.Colour, count: surplus.count + 1}
 }
 
 // markOrphans turns the placements that were sent to a restarted node into orphans. The node's address is still in the
@@ -140,7 +126,7 @@ func (t *remotePlacements) reassignOrphans(ownership Ownership, includeResent bo
 	for i := range t {
 		stripe := &t[i]
 		stripe.mu.Lock()
-		for _, p := range stripe.tracked {
+		for id, p := range stripe.tracked {
 			if p.awaitsRetry {
 				continue
 			}
@@ -148,6 +134,7 @@ func (t *remotePlacements) reassignOrphans(ownership Ownership, includeResent bo
 			if !ownership.Alive(p.to) || resendAgain {
 				p.to = ownership.ShardOwner(p.message.Request.User.Shard())
 				p.resent = true
+				stripe.addSurplus(id, p.message.Request)
 				orphans = append(orphans, p.message)
 			}
 		}

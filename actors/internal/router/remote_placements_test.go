@@ -26,6 +26,7 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	for code, want := range map[board.Code]board.Verdict{
 		board.CodeCooldown: board.VerdictUnknown, board.CodeBusy: board.VerdictUnknown, board.CodeSuperseded: board.VerdictRefused,
 	} {
+		remote.forget(1)
 		add()
 		if n := len(remote.reassignOrphans(singleNode{"b:1"}, false)); n != 0 {
 			t.Errorf("got %d orphans while their node is alive, want 0", n)
@@ -47,7 +48,6 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 		if n := len(remote.reassignOrphans(singleNode{"c:1"}, true)); n != 0 {
 			t.Errorf("got %d orphans after an answer, want 0", n)
 		}
-		remote.dropIfAwaitsRetry(1, 7)
 		if o := answer(board.VerdictRefused, code, 7); o.Code != code {
 			t.Errorf("%v for the client's own retry: got %+v, want the refusal", code, o)
 		}
@@ -59,32 +59,26 @@ func TestRefusalAfterAResendIsUnknown(t *testing.T) {
 	}
 }
 
-// A client may send its next placement while the node's copies of the previous one are under way. The refusal of one
-// copy must not reach the client, because another copy may be accepted (I8).
-func TestResentPlacementIsRememberedAfterTheNextOne(t *testing.T) {
-	for _, shardIsLocal := range []bool{false, true} {
-		var remote remotePlacements
-		send := func(nonce uint64, isLocal bool) {
-			if isLocal {
-				remote.dropIfAwaitsRetry(1, nonce)
-				return
-			}
-			remote.add(user.PlaceTile{Request: board.PlaceRequest{Nonce: nonce}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
-		}
-		refuse := func(what string, nonce uint64, want board.Verdict) {
-			busy := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Nonce: nonce}
-			if got := remote.recordAnswer(1, busy).Verdict; got != want {
-				t.Errorf("%s, with a local shard = %v: got %v, want %v", what, shardIsLocal, got, want)
-			}
-		}
-		send(7, false)
-		remote.reassignOrphans(singleNode{"a:1"}, false)
-		refuse("the first copy", 7, board.VerdictUnknown)
-		send(8, shardIsLocal)
-		refuse("the next placement", 8, board.VerdictRefused)
-		send(9, shardIsLocal)
-		refuse("the second copy", 7, board.VerdictUnknown)
-		send(7, shardIsLocal)
-		refuse("the client's own retry", 7, board.VerdictRefused)
+// A client may retry, or send its next placement, while the node's copies are under way. It must not get a refusal for
+// each copy that it has sent itself, because the last copy may be accepted (I8).
+func TestRefusalsOfTheNodesOwnCopiesAreUnknown(t *testing.T) {
+	var remote remotePlacements
+	send := func(nonce uint64) {
+		remote.add(user.PlaceTile{Request: board.PlaceRequest{Nonce: nonce}, ReplyTo: user.SessionRef{Session: 1}}, "b:1")
 	}
+	refuse := func(what string, nonce uint64, want board.Verdict) {
+		busy := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeBusy, Nonce: nonce}
+		if got := remote.recordAnswer(1, busy).Verdict; got != want {
+			t.Errorf("%s: got %v, want %v", what, got, want)
+		}
+	}
+	send(7)
+	remote.reassignOrphans(singleNode{"a:1"}, false)
+	remote.reassignOrphans(singleNode{"a:1"}, true)
+	send(7) // the client's retry is the fourth copy
+	refuse("the first copy", 7, board.VerdictUnknown)
+	send(8)
+	refuse("the next placement", 8, board.VerdictRefused)
+	refuse("the second copy", 7, board.VerdictUnknown)
+	refuse("the third copy, for the client's first", 7, board.VerdictRefused)
 }
