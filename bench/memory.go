@@ -154,6 +154,7 @@ func freeMemory(ctx context.Context, n *target.Node) error {
 		return fmt.Errorf("collect garbage: %w", err)
 	}
 	request.Header.Set("Authorization", "Bearer "+admin.Token)
+	request.Close = true // the node may close an idle connection just as the next call uses it
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("collect garbage: %w", err)
