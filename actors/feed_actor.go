@@ -61,7 +61,6 @@ func (a *feedActor) Receive(ctx actor.Context) {
 		a.fanout.Done(a.node.MonoMs(), m.subscriber, m.tookMs)
 		a.grantPermits()
 	case feed.PlacementsPublished:
-		a.fanout.Placed(a.node.MonoMs())
 		a.rates.add(a.monoSeconds(), m.Block, len(m.Tiles))
 		a.execute(a.core.Receive(wallMs, m))
 	case router.GetRates:
@@ -88,7 +87,6 @@ func (a *feedActor) monoSeconds() int64 { return a.node.MonoMs() / 1000 }
 func (a *feedActor) poll(wallMs, afterMs int64) {
 	wasLoading := a.node.Loading.Count() > 0 // read first, because makeFrame may end the loading
 	frameDue := a.fanout.Poll(a.node.MonoMs(), afterMs, a.node.Online.Sessions())
-	a.node.SubscribeEveryMs.Store(a.fanout.SubscribeEveryMs())
 	if frameDue && a.mayMakeFrame() {
 		a.makeFrame(wallMs)
 	}

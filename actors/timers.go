@@ -68,8 +68,7 @@ func (s *System) startTimers() {
 		}
 	}
 	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
-		tick := feed.SubscriberTick{Online: s.Reader.Online(), SubscribeEveryMs: s.node.SubscribeEveryMs.Load()}
-		s.router.ToSubscribers(tick)
+		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online()})
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)

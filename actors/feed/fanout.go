@@ -10,10 +10,6 @@ const (
 	// roundMsMax limits the length of a round. Only an overloaded machine reaches this limit. It is below
 	// heartbeatMsMax, so that heartbeats can share a write with frames.
 	roundMsMax = 16_000
-	// With rounds of saturatedRoundMs or more, a node is saturated. Each subscriber then admits only
-	// admissionsPerRound new viewers in a round.
-	saturatedRoundMs   = roundMsMax / 2
-	admissionsPerRound = 6
 	// On a node with at most SmallCrowd sessions, smallRoundMsMax replaces roundMsMax. With so few sessions, longer
 	// rounds would save little processor time.
 	SmallCrowd      = 3000
@@ -58,7 +54,6 @@ type Fanout struct {
 	frameMs  int64 // when Poll last reported that a frame is due
 	polledMs int64 // when Poll was last called
 	doneMs   int64 // when Done was last called
-	placedMs int64 // when Placed was last called
 }
 
 // NewFanout returns a Fanout that lets half of the processors write at a time. All its times are monotonic
@@ -99,19 +94,6 @@ func (f *Fanout) roundLength(sessions int) float64 {
 	}
 	return min(roundMs, roundMsMax)
 }
-
-// SubscribeEveryMs returns the time between two first subscriptions that a subscriber answers; 0 for no limit.
-// Viewers wait only for the sake of placements, so a crowd that gathers before an event does not wait.
-func (f *Fanout) SubscribeEveryMs() int64 {
-	placing := f.placedMs != 0 && f.polledMs-f.placedMs < roundMsMax // a saturated node may see none for seconds
-	if !placing || f.roundMs < saturatedRoundMs {
-		return 0
-	}
-	return int64(f.roundMs) / admissionsPerRound
-}
-
-// Placed notes that somebody has placed a tile.
-func (f *Fanout) Placed(nowMs int64) { f.placedMs = nowMs }
 
 // Ask notes that a subscriber wants a permit.
 func (f *Fanout) Ask(subscriber int) { f.wanted[subscriber] = true }

@@ -81,13 +81,6 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 	} {
 		r.run(t, fanoutRunMs, c.writeMs, c.pollMs)
 		roundMs, tickMs := r.run(t, fanoutRunMs, c.writeMs, c.pollMs)
-		if r.SubscribeEveryMs() > 0 {
-			t.Errorf("%s: new viewers wait, although nobody places", c.name)
-		}
-		r.Placed(r.nowMs)
-		if waits, want := r.SubscribeEveryMs() > 0, c.roundMs >= roundMsMax; waits != want {
-			t.Errorf("%s: new viewers wait = %v, want %v", c.name, waits, want)
-		}
 		near := func(got, want int64) bool { return got >= want*9/10 && got <= want*11/10 }
 		if !near(roundMs, c.roundMs) || !near(tickMs, c.tickMs) {
 			t.Errorf("%s: a write every %d ms and a frame every %d ms, want about %d and %d", c.name, roundMs, tickMs, c.roundMs, c.tickMs)
@@ -127,9 +120,5 @@ func TestFanoutRecoversFromAnOverload(t *testing.T) {
 	r.run(t, 15_000, 3, onTime)
 	if roundMs, _ := r.run(t, 5000, 3, onTime); roundMs == 0 || roundMs > 500 {
 		t.Errorf("15 s after rounds of 16 s, a write comes every %d ms, want at most 500", roundMs)
-	}
-	r.Placed(r.nowMs)
-	if r.SubscribeEveryMs() != 0 {
-		t.Error("new viewers still wait")
 	}
 }

@@ -58,10 +58,9 @@ type Subscriber struct {
 	lastRetried int        // the index in unsettled at which the last tick stopped
 	viewers     int        // how many sessions have subscribed
 
-	admission admissionQueue
-	repairs   repairQueue
-	backlog   []update               // frames and settings that are not written to all sessions yet
-	joined    map[span]wire.Prepared // caches concatenated updates of the backlog; see join
+	repairs repairQueue
+	backlog []update               // frames and settings that are not written to all sessions yet
+	joined  map[span]wire.Prepared // caches concatenated updates of the backlog; see join
 
 	online             int    // people connected to all nodes, for heartbeats
 	heartbeatAtMs      int64  // when the sessions got their last heartbeat
@@ -127,7 +126,6 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.registerAgain(wallMs, m.Shard)
 	case SubscriberTick:
 		s.online = m.Online
-		s.admission.everyMs = m.SubscribeEveryMs
 		s.onTick(wallMs)
 	}
 	return s.out
@@ -201,7 +199,6 @@ func (s *Subscriber) sessionClosed(id wire.SessionID) {
 		return
 	}
 	delete(s.sessions, id)
-	sess.waitingSubscribe = nil
 	if sess.state != sessionIdle {
 		s.viewers--
 	}
@@ -220,7 +217,7 @@ func (s *Subscriber) sessionClosed(id wire.SessionID) {
 func (s *Subscriber) handleClientMessage(wallMs int64, sess *session, message wire.ClientMessage) {
 	switch m := message.(type) {
 	case *wire.Subscribe:
-		s.subscribeOrWait(wallMs, sess, m)
+		s.subscribe(wallMs, sess, m)
 	case *wire.Repair:
 		s.counters.Repairs++
 		chunks := slices.DeleteFunc(slices.Clone(m.Chunks), func(c wire.ChunkAt) bool { return !sess.follows(c.Chunk) })

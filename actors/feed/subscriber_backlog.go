@@ -157,8 +157,7 @@ func (s *Subscriber) join(wallMs int64, sess *session, updates span) wire.Prepar
 	for i := updates.from; i < updates.to; i++ {
 		prepared = append(prepared, s.backlog[i].partFor(sess)...)
 	}
-	waitsForAdmission := sess.waitingSubscribe != nil // without heartbeats, its client would reconnect
-	if updates.heartbeat && (sess.state == sessionLive || waitsForAdmission) {
+	if updates.heartbeat && sess.state == sessionLive {
 		prepared = append(prepared, s.heartbeat(wallMs, sess)...)
 	}
 	if shared {

@@ -104,8 +104,7 @@ type WritePermitGranted struct{}
 
 // SubscriberTick reports that time has passed. From: the node's timer.
 type SubscriberTick struct {
-	Online           int   // people on all nodes
-	SubscribeEveryMs int64 // see Fanout.SubscribeEveryMs
+	Online int // people on all nodes
 }
 
 func (SessionOpened) subscriberMessage()      {}

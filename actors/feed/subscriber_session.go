@@ -27,7 +27,6 @@ type session struct {
 	lagging         bool                     // the session cannot take the next frame; see catchUp
 	inUnsettled     bool                     // the session is in Subscriber.unsettled
 	settingsUnsent  bool                     // the settings changed while the session lagged
-	hasWaited       bool                     // the session has been in the admissionQueue
 	basesUnsent     int8                     // how many wire.Subscribe messages still need a wire.Base
 	missed          map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
 	wantedRepairs   []wire.ChunkAt           // the client's requests in the repairQueue, sorted by chunk
@@ -36,9 +35,8 @@ type session struct {
 	replies         []wire.Prepared          // replies that wait for the socket, oldest first
 	backlogPosition int                      // index of the session's next update in Subscriber.backlog
 
-	waitingSubscribe *wire.Subscribe // the first subscription while it is in the admissionQueue, or nil
-	registration     registration
-	newcomer         *newcomer // nil unless the newcomers' wait may affect the session's user
+	registration registration
+	newcomer     *newcomer // nil unless the newcomers' wait may affect the session's user
 }
 
 type sessionState uint8

@@ -45,7 +45,6 @@ func (s *Subscriber) onTick(wallMs int64) {
 	}
 	s.pruneUnsettled()
 	s.registerDue(wallMs)
-	s.admitDue(wallMs)
 	s.requestQueuedRepairs(wallMs)
 	s.retrySome(wallMs)
 	s.sendHeartbeatIfDue(wallMs)

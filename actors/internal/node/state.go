@@ -51,7 +51,6 @@ type State struct {
 	FrameNumber         atomic.Uint64 // the number of the newest frame
 	FeedSettingsVersion atomic.Uint64 // the settings version that the feed uses; it can change without a frame
 	Seconds             Seconds
-	SubscribeEveryMs    atomic.Int64 // see feed.Fanout.SubscribeEveryMs
 	Loading             LoadingBlocks
 	Shards              ShardStatuses
 	Subscribers         SubscriberCounters
