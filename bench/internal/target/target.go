@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -248,22 +247,6 @@ func (n *Node) arguments() []string {
 		args = append(args, fmt.Sprintf("--memory-limit=%dMiB", o.MemoryMiB))
 	}
 	return slices.Concat(args, n.clusterFlags, o.Flags)
-}
-
-func freePorts(n int) (ports []string, err error) {
-	for range n {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, fmt.Errorf("find a free port: %w", err)
-		}
-		defer listener.Close()
-		_, port, err := net.SplitHostPort(listener.Addr().String())
-		if err != nil {
-			return nil, err
-		}
-		ports = append(ports, port)
-	}
-	return ports, nil
 }
 
 // awaitReady polls /readyz of a node, or of a cache in front of it.
