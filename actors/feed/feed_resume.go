@@ -12,8 +12,9 @@ import (
 
 // Bounds of the recent frames.
 const (
-	// ringAgeMsMax and ringBytesMax limit the ring. The oldest frames are dropped first.
-	ringAgeMsMax = 60_000
+	// ringAgeMsMax and ringBytesMax limit the ring. The oldest frames are dropped first. The age must cover the
+	// return of a whole crowd, because the repairs for all later viewers would overload the node.
+	ringAgeMsMax = 300_000
 	ringBytesMax = 4 << 20
 	// rewindMarginMs is how much earlier a rewind begins than the client asks for. The client's last node may have been
 	// behind this node, and a busy node notices a new session late.

@@ -55,6 +55,16 @@ func TestViewersOfAnotherNodeShareWhatTheyMissed(t *testing.T) {
 	}
 }
 
+// After an outage, the last viewers of a crowd are away for minutes.
+func TestRewindLastsUntilAWholeCrowdIsBack(t *testing.T) {
+	f := newSubscriberFixture(t)
+	f.placeFor(200)
+	base := f.comeBack(1, 180_000).take(t)[0].(*wire.Base)
+	if ageMs := int64(f.feed.FrameNumber()-base.Tick) * TickMs; ageMs < 180_000 {
+		t.Errorf("the base is %d ms old, want at least the three minutes that the viewer has missed", ageMs)
+	}
+}
+
 // A busy node handles a subscription long after the client has measured its absence.
 func TestRewindIncludesTheTimeThatASubscriptionWaited(t *testing.T) {
 	f := newSubscriberFixture(t)
@@ -88,7 +98,7 @@ func TestReturningViewerGetsTheNewestBase(t *testing.T) {
 		before   func(*subscriberFixture)
 	}{
 		"from before the node's start": {30_000, func(*subscriberFixture) {}},
-		"from before the ring":         {ringAgeMsMax, func(f *subscriberFixture) { f.placeFor(60) }},
+		"from before the ring":         {ringAgeMsMax, func(f *subscriberFixture) { f.placeFor(ringAgeMsMax / 1000) }},
 		"after an absurd time":         {1 << 63, func(*subscriberFixture) {}},
 		"from before a new size": {5000, func(f *subscriberFixture) {
 			f.change(func(s *board.Settings) { s.Width = 60 })
