@@ -194,16 +194,17 @@ func (c clusterCounts) since(before clusterCounts) clusterChange {
 	return change
 }
 
-// checkCalm checks that the cluster has kept its members, and has called no machine faulty.
-func (c clusterChange) checkCalm(report *measure.Report) {
-	const views = "new views, summed over the nodes"
+// checkCalm checks that the cluster has kept its members, and has called no machine faulty. The checks'
+// names begin with prefix.
+func (c clusterChange) checkCalm(report *measure.Report, prefix string) {
+	views := prefix + "new views, summed over the nodes"
 	if c.unread > 0 {
 		why := fmt.Sprintf("%d nodes gave no metrics; the others had %d new views", c.unread, c.views)
 		report.AddChecks(measure.NotMeasured(views, "0", why))
 	} else {
-		checkNone(report, "newViews", views, c.views, "")
+		checkNone(report, prefix+"newViews", views, c.views, "")
 	}
-	checkNone(report, "faultsNamed", "faults named", len(c.faults), c.faults.String())
+	checkNone(report, prefix+"faultsNamed", prefix+"faults named", len(c.faults), c.faults.String())
 }
 
 // checkNone records a count that should be 0. Unlike measure.Zero, it says nothing about the board's correctness.

@@ -24,6 +24,7 @@ type crowdCommand struct {
 	Visitors  int           `help:"People who open the page on one node within --window, after the crowd has left; 0 for none." default:"10000"`
 	Duration  time.Duration `help:"Measured time with the crowd." default:"20s"`
 	Window    time.Duration `help:"Length of the other steps: the run without a crowd, the crowd's warm-up, and the times around a fault." default:"10s"`
+	Outage    bool          `help:"With --store=cassandra: cut all sessions at once, and kill no node."`
 	Seed      uint64        `help:"Random seed for the placements." default:"1"`
 }
 
@@ -45,7 +46,7 @@ func (c *crowdCommand) validate() error {
 		return usageError(errors.New("--edges and --visitors must not be negative"))
 	}
 	survivors, more := max(1, c.Edges-1), "--edges"
-	if c.Store != "pebble" || c.Nodes != 1 || c.DataDir != "" {
+	if c.Store != "pebble" || c.Nodes != 1 || c.DataDir != "" || c.Outage {
 		if c.Store != storeCassandra || c.Nodes < 3 || c.Listeners < 2 {
 			return usageError(errors.New("a cluster needs --store cassandra, and at least 3 --nodes and 2 --listeners"))
 		}

@@ -28,7 +28,7 @@ const (
 	// which is longer than a page's backoff, or after gatherTimeout.
 	gatherStall   = 40 * time.Second
 	gatherTimeout = 4 * time.Minute
-	// recoveryTimeout ends the wait for the rate and the viewers after the kill.
+	// recoveryTimeout ends the wait for the rate and the viewers after a fault.
 	recoveryTimeout = 3 * time.Minute
 	// crowdThreads is the least number of threads for the players and listeners. With one thread for each full core,
 	// the players wait behind the listeners, and fall seconds behind their schedule.
@@ -49,7 +49,7 @@ type clusterCrowd struct {
 	answers   measure.Timeline
 	players   *load.Sessions
 	listeners *load.Listeners
-	killed    int      // the index of the killed node
+	killed    int      // the index of the killed node; -1 for none
 	reports   []func() // of the finished phases; they run at the end, because they may wait for slow nodes
 
 	logged         time.Time // of the last line of progress
@@ -60,7 +60,7 @@ func (c *crowdCommand) runOnCluster(ctx context.Context, out *output) (err error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), crowdThreads))
-	r := &clusterCrowd{crowdRun: &crowdRun{crowdCommand: c}, out: out, begun: time.Now()}
+	r := &clusterCrowd{crowdRun: &crowdRun{crowdCommand: c}, out: out, begun: time.Now(), killed: -1}
 	flags := targetFlags{
 		Placed: c.Placed, DataDir: c.DataDir, storeFlags: c.storeFlags,
 		Width: boardSide, Height: boardSide, Cooldown: crowdCooldown,
@@ -185,15 +185,22 @@ func (r *clusterCrowd) watch(ctx context.Context, until time.Time, done func(bas
 	return nil
 }
 
-// play runs the storm through the steady phase and the kill, and then checks the board.
+// play runs the storm through the steady phase and a fault, and then checks the board.
 func (r *clusterCrowd) play(ctx context.Context) error {
 	r.logf("warm up")
 	r.placing.Begin()
 	placed := make(chan error, 1)
 	go func() { placed <- r.placing.Run(ctx) }()
+	fault := r.killNode
+	if r.Outage {
+		fault = r.cutViewers
+	}
 	err := r.holdSteady(ctx)
+	if err == nil { // give the last placements of the steady phase time to finish
+		err = r.watch(ctx, time.Now().Add(r.Window), nil)
+	}
 	if err == nil {
-		err = r.killNode(ctx)
+		err = fault(ctx)
 	}
 	r.ended.Store(true)
 	r.logf("disconnect the viewers, and check the board")
@@ -256,12 +263,8 @@ func (r *clusterCrowd) resizeRegions(ctx context.Context, admin *client.Admin, a
 }
 
 // killNode kills the jobs node, whose death costs the most, and waits until the rate and the viewers are back.
-// It first gives the last placements of the steady phase one window to finish.
 func (r *clusterCrowd) killNode(ctx context.Context) error {
 	srv := r.server
-	if err := r.watch(ctx, time.Now().Add(r.Window), nil); err != nil {
-		return err
-	}
 	node := r.monitor.releaseJobsNode()
 	before, err := r.sampleAt(ctx, time.Now())
 	if err != nil {
@@ -275,12 +278,30 @@ func (r *clusterCrowd) killNode(ctx context.Context) error {
 		return err
 	}
 	r.logf("kill node %d", r.killed+1)
-	start := time.Now()
-	back := recovery{rate: r.Rate, window: r.Window, samples: []rateSample{{0, r.placing.Accepted()}}}
-	if err := node.Kill(); err != nil {
+	return r.awaitRecovery(ctx, before, node.Kill, r.reportKill)
+}
+
+// cutViewers closes the connections of all viewers at once, as a dead balancer would, and waits until they are back.
+func (r *clusterCrowd) cutViewers(ctx context.Context) error {
+	before, err := r.sampleAt(ctx, time.Now())
+	if err != nil {
 		return err
 	}
-	err = r.watch(ctx, start.Add(recoveryTimeout), func(viewers baseline.SinkStats) bool {
+	before.cluster() // the metrics must not include the outage
+	r.logf("cut all viewers")
+	return r.awaitRecovery(ctx, before, func() error { return r.sinks.Cut(ctx) }, r.reportOutage)
+}
+
+// awaitRecovery causes a fault, waits until the rate and the viewers are back, and plans the report.
+func (r *clusterCrowd) awaitRecovery(
+	ctx context.Context, before crowdSample, fault func() error, report func(before, after crowdSample, back *recovery),
+) error {
+	start := time.Now()
+	back := recovery{rate: r.Rate, window: r.Window, samples: []rateSample{{0, r.placing.Accepted()}}}
+	if err := fault(); err != nil {
+		return err
+	}
+	err := r.watch(ctx, start.Add(recoveryTimeout), func(viewers baseline.SinkStats) bool {
 		all := viewers.Connected == r.Sessions && viewers.Closed > before.viewers.Closed
 		back.observe(time.Since(start), r.placing.Accepted(), all)
 		return back.rateIsBack() && all
@@ -292,7 +313,7 @@ func (r *clusterCrowd) killNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.reports = append(r.reports, func() { r.reportKill(before, after, &back) })
+	r.reports = append(r.reports, func() { report(before, after, &back) })
 	return nil
 }
 

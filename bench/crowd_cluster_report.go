@@ -111,7 +111,7 @@ func (r *clusterCrowd) reportSteady(before, after crowdSample) {
 	checkNone(r.report, "viewersMissing", "viewers missing at the start", r.Sessions-before.viewers.Connected, "")
 	checkNone(r.report, "steadyDropped", "viewers dropped", after.viewers.Closed-before.viewers.Closed, "")
 	checkNone(r.report, "playersDropped", "players and listeners dropped", after.losses-before.losses, "")
-	change.checkCalm(r.report)
+	change.checkCalm(r.report, "")
 }
 
 func (r *clusterCrowd) reportKill(before, after crowdSample, back *recovery) {
@@ -124,13 +124,7 @@ func (r *clusterCrowd) reportKill(before, after crowdSample, back *recovery) {
 			r.totals.Add("  "+purpose, change.requests[purpose])
 		}
 	}
-	r.count("repeatedFrames", "frames repeated for returning viewers", after.viewers.Repeated-before.viewers.Repeated)
-	r.count("repairedChunks", "chunks repaired for returning viewers", after.viewers.Repaired-before.viewers.Repaired)
-	r.total("ackAfterKillSeconds", "seconds to an acknowledgement, p99",
-		r.answers.PercentileFrom(before.at.Sub(r.placing.Start()), 99).Seconds())
-	if back.viewersBack > 0 {
-		r.total("reconnectSeconds", "seconds until all viewers are back", back.viewersBack.Seconds())
-	}
+	r.reportReturn(before, after, back)
 	others := after.viewers.ClosedAt.Minus(before.viewers.ClosedAt)
 	delete(others, r.server.addresses()[r.killed])
 	checkNone(r.report, "killDroppedElsewhere", "kill: other nodes' viewers dropped", others.Total(), "")
@@ -143,6 +137,29 @@ func (r *clusterCrowd) reportKill(before, after crowdSample, back *recovery) {
 	}
 	r.report.Figures["fullRateSeconds"] = back.slowUntil.Seconds()
 	r.report.AddChecks(measure.Within(name, back.slowUntil.Round(time.Millisecond), clusterFullRateMax))
+}
+
+// reportOutage checks invariant I11: the crowd's return may slow the board down, and must do nothing else.
+func (r *clusterCrowd) reportOutage(before, after crowdSample, back *recovery) {
+	change := r.reportPhase("after the outage", "outage", before, after)
+	r.reportReturn(before, after, back)
+	r.total("fullRateSeconds", "seconds until the full rate is back", back.slowUntil.Seconds())
+	again := after.viewers.Closed - before.viewers.Closed - before.viewers.Connected
+	checkNone(r.report, "outageDroppedAgain", "outage: viewers dropped again", again, "")
+	checkNone(r.report, "outageMissing", "outage: viewers that did not come back", r.Sessions-after.viewers.Connected, "")
+	checkNone(r.report, "outagePlayersDropped", "outage: players and listeners dropped", after.losses-before.losses, "")
+	change.checkCalm(r.report, "outage: ")
+}
+
+// reportReturn adds what the return of the viewers has cost.
+func (r *clusterCrowd) reportReturn(before, after crowdSample, back *recovery) {
+	r.count("repeatedFrames", "frames repeated for returning viewers", after.viewers.Repeated-before.viewers.Repeated)
+	r.count("repairedChunks", "chunks repaired for returning viewers", after.viewers.Repaired-before.viewers.Repaired)
+	r.total("ackAfterFaultSeconds", "seconds to an acknowledgement, p99",
+		r.answers.PercentileFrom(before.at.Sub(r.placing.Start()), 99).Seconds())
+	if back.viewersBack > 0 {
+		r.total("reconnectSeconds", "seconds until all viewers are back", back.viewersBack.Seconds())
+	}
 }
 
 // reportLatencies reports on the placements that were due in the steady phase, however late they were accepted.

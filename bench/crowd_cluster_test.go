@@ -36,3 +36,14 @@ func TestClusterCrowd(t *testing.T) {
 		t.Error("the first node's log is empty")
 	}
 }
+
+// TestClusterCrowdOutage checks that --outage cuts each viewer once, and kills no node.
+func TestClusterCrowdOutage(t *testing.T) {
+	report, _, _ := benchReport(t, onCluster(t, "crowd", "--outage", "--sessions", "300", "--rate", "30", "--users", "300",
+		"--window", "2s", "--duration", "2s")...)
+	wantChecks(t, report, "lost acknowledgements", "extra tiles", "outage: viewers dropped again",
+		"outage: viewers that did not come back", "outage: players and listeners dropped")
+	if got := report.Figures["outageDropped"]; got != 300 {
+		t.Errorf("%v viewers were dropped, want all 300", got)
+	}
+}

@@ -8,11 +8,11 @@ import (
 // fullRateShare is the share of the offered rate that counts as full. Answers come in bursts, so it is below 1.
 const fullRateShare = 0.95
 
-// recovery finds when the rate and the viewers are back after a kill. All times count from the kill.
+// recovery finds when the rate and the viewers are back after a fault. All times count from the fault.
 type recovery struct {
 	rate    float64       // offered placements per second
 	window  time.Duration // over which the accepted rate is averaged
-	samples []rateSample  // ascending; the first is from the kill
+	samples []rateSample  // ascending; the first is from the fault
 
 	slowUntil   time.Duration // the last time at which the average was below the full rate
 	viewersBack time.Duration // since when all viewers are connected; 0 while some are missing
@@ -24,7 +24,7 @@ type rateSample struct {
 	accepted int64
 }
 
-// observe adds a sample. Within the first window, the average covers only the time since the kill.
+// observe adds a sample. Within the first window, the average covers only the time since the fault.
 func (r *recovery) observe(at time.Duration, accepted int64, allViewers bool) {
 	var from rateSample
 	for _, from = range slices.Backward(r.samples) {

@@ -87,5 +87,5 @@ func reportOverload(report *measure.Report, full, over *stormRun, change cluster
 	}
 	report.AddChecks(sent, measure.Plain("accepted in the overload / capacity", ratio))
 	checkNone(report, "playersDropped", "players and listeners dropped", full.lost+over.lost, "")
-	change.checkCalm(report)
+	change.checkCalm(report, "")
 }

@@ -35,7 +35,7 @@ type SinkConfig struct {
 
 // sinkCommand is each later line of standard input; every one is answered with a line of SinkStats.
 type sinkCommand struct {
-	Do    string `json:"do"`    // "stats"; "pages"; "stop" and "resume" reading on the first Count sockets
+	Do    string `json:"do"`    // "stats"; "pages"; "cut"; "stop" and "resume" reading on the first Count sockets
 	Count int    `json:"count"` // sockets concerned, from the first
 	// Shown has the sequences that pages show now, with the command "pages".
 	Shown map[board.ChunkID]uint64 `json:"shown,omitempty"`
@@ -120,6 +120,12 @@ func (s *Sinks) Stats(ctx context.Context) (SinkStats, error) {
 // Pages decode no ordinary frames, so the caller passes the sequences that a real mirror of the board shows.
 func (s *Sinks) UpdatePages(ctx context.Context, shown map[board.ChunkID]uint64) (SinkStats, error) {
 	return s.call(ctx, sinkCommand{Do: "pages", Shown: shown})
+}
+
+// Cut closes all sockets at once. They count as lost, and are opened again if the sinks have a Backoff.
+func (s *Sinks) Cut(ctx context.Context) error {
+	_, err := s.call(ctx, sinkCommand{Do: "cut"})
+	return err
 }
 
 // PIDs returns the IDs of the sink processes.

@@ -47,7 +47,10 @@ func (s *sink) connect(number int, address string) error {
 	var rest []byte
 	if s.config.Path != "" {
 		reader := bufio.NewReader(conn)
-		if err := s.upgrade(conn, reader, number, sinkConnectTimeout); err != nil {
+		if err := s.requestUpgrade(conn, number, sinkConnectTimeout); err != nil {
+			return fmt.Errorf("handshake: %w", err)
+		}
+		if err := awaitUpgrade(reader); err != nil {
 			return fmt.Errorf("handshake: %w", err)
 		}
 		if _, err := conn.Write(s.config.Hello); err != nil {
@@ -94,8 +97,8 @@ func withDescriptor(raw syscall.RawConn, use func(fd int) error) error {
 	return errors.Join(err, useErr)
 }
 
-// upgrade makes the websocket's handshake. The timeout stays on the connection as its deadline.
-func (s *sink) upgrade(conn net.Conn, reader *bufio.Reader, number int, timeout time.Duration) error {
+// requestUpgrade begins the websocket's handshake. The timeout stays on the connection as its deadline.
+func (s *sink) requestUpgrade(conn net.Conn, number int, timeout time.Duration) error {
 	request := fmt.Sprintf("GET %s HTTP/1.1\r\nHost: %s\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"+
 		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n", s.config.Path, conn.RemoteAddr())
 	if s.config.Protocol != "" {
@@ -110,9 +113,12 @@ func (s *sink) upgrade(conn net.Conn, reader *bufio.Reader, number int, timeout 
 	if err := conn.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
 	}
-	if _, err := conn.Write([]byte(request + "\r\n")); err != nil {
-		return err
-	}
+	_, err := conn.Write([]byte(request + "\r\n"))
+	return err
+}
+
+// awaitUpgrade ends the websocket's handshake.
+func awaitUpgrade(reader *bufio.Reader) error {
 	response, err := http.ReadResponse(reader, nil)
 	if err != nil {
 		return err

@@ -60,14 +60,13 @@ type staleChunk struct {
 // join connects a page, and subscribes. It waits for the frames that the page has missed, and repairs the chunks that
 // are still behind. The sink's loop does the rest.
 func (s *sink) join(p *page) error {
-	s.yieldToLoop()
-	conn, err := s.dialer().Dial("tcp4", p.address)
+	conn, err := s.dialPage(p)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	j := &joining{page: p, conn: conn, reader: bufio.NewReader(conn), subscribe: s.config.Hello}
-	if err := s.upgrade(conn, j.reader, p.number, pageHelloTimeout); err != nil {
+	if err := awaitUpgrade(j.reader); err != nil {
 		return err
 	}
 	var hello []byte
@@ -96,6 +95,22 @@ func (s *sink) join(p *page) error {
 	s.mu.Unlock()
 	rest, _ := j.reader.Peek(j.reader.Buffered())
 	return s.adopt(conn, &socket{number: p.number, page: p}, rest)
+}
+
+// dialPage connects a page, and sends its request. Only a few pages do so at once. Thousands would wait for the sink's
+// thread between the two steps, and a node closes a connection whose request takes seconds.
+func (s *sink) dialPage(p *page) (net.Conn, error) {
+	s.pages.dialing <- struct{}{}
+	defer func() { <-s.pages.dialing }()
+	s.yieldToLoop()
+	conn, err := s.dialer().Dial("tcp4", p.address)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.requestUpgrade(conn, p.number, pageHelloTimeout); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return conn, nil
 }
 
 // helloPosition returns the epoch and the tick of a Hello. wire.DecodeServer would also decode the settings, which

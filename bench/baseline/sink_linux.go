@@ -145,6 +145,11 @@ func (s *sink) handle(command sinkCommand, out io.Writer) error {
 	case "pages":
 		s.updatePages(command.Shown)
 		return s.writeStats(out)
+	case "cut":
+		for _, socket := range s.sockets {
+			s.drop(socket)
+		}
+		return s.writeStats(out)
 	case "stop":
 		events = 0
 	case "resume":

@@ -19,7 +19,7 @@ const (
 	pageSilentHeartbeats = 2.5              // a connection without a message for so many intervals is dropped
 )
 
-// pagesOpeningMax is how many pages of a sink make their first attempt at once. The others wait.
+// pagesOpeningMax is how many pages of a sink make their first attempt at once, and how many dial at once.
 const pagesOpeningMax = 128
 
 // pages is what the pages of one sink share.
@@ -29,10 +29,14 @@ type pages struct {
 	silenceMax                    time.Duration            // 0 before the first Hello
 	closedAt, closedFor, failures measure.Counts
 	repaired, repeated            int
+	dialing                       chan struct{} // a semaphore; see dialPage
 }
 
 func newPages() pages {
-	return pages{closedAt: measure.Counts{}, closedFor: measure.Counts{}, failures: measure.Counts{}}
+	return pages{
+		closedAt: measure.Counts{}, closedFor: measure.Counts{}, failures: measure.Counts{},
+		dialing: make(chan struct{}, pagesOpeningMax),
+	}
 }
 
 // page is a viewer across its connections. A goroutine owns it until it has caught up, and then the sink's loop does.
