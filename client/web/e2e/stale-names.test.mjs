@@ -37,6 +37,8 @@ check("a tile's details and its earlier tiles", async () => {
 
 check("the list of a player's tiles", async () => {
   await placeAs("Kim", 70, 70, 5);
+  // The newest placement reaches a user's history about a second late.
+  await until(async () => (await adminApi("users/Kim/history")).items.length === 1, "the history has the tile");
   const page = await openTile(70, 70);
   await page.click("#tile-whose");
   await page.locator("#trail-list li").waitFor();
