@@ -17,7 +17,7 @@ type regionTick struct{}
 type regionActor struct {
 	*shells
 	*regionMemory
-	id     board.RegionID
+	id     board.Region
 	blocks []*region.Block // in the order of first use, so that a simulated run repeats exactly
 	byID   map[board.BlockID]*region.Block
 
@@ -35,7 +35,7 @@ type regionMemory struct {
 	slotsRequested int // slots that have not arrived yet
 }
 
-func newRegionActor(id board.RegionID, s *shells, memory *regionMemory) *regionActor {
+func newRegionActor(id board.Region, s *shells, memory *regionMemory) *regionActor {
 	return &regionActor{id: id, shells: s, regionMemory: memory, byID: map[board.BlockID]*region.Block{}}
 }
 
@@ -237,10 +237,9 @@ func (a *regionActor) stop(ctx actor.Context) {
 }
 
 // retireIfUnused retires a region that should not run here, once it has had no work for partition.ForwardedGraceMs. A
-// region should not run here if another node owns it, or if the region size has changed.
+// region should not run here if another node owns it, or if the layout no longer has it.
 func (a *regionActor) retireIfUnused(ctx actor.Context, wallMs int64) {
-	size := a.node.Settings().RegionSize
-	owned := a.id.Size == size && a.router.Ownership.RegionOwner(a.id) == a.node.Self.Address
+	owned := a.node.Settings().HasRegion(a.id) && a.router.Ownership.RegionOwner(a.id) == a.node.Self.Address
 	if a.retired || owned || !partition.Elapsed(wallMs, a.lastWorkMs, partition.ForwardedGraceMs) {
 		return
 	}

@@ -15,7 +15,7 @@ func TestRespawnedRegion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
 		a := net.start(t, "a:1", nil).node
-		id := board.BlockID(0).Region(100)
+		id := board.Region{Rect: board.BlockID(0).Rect()}
 		first := a.router.Region(id)
 		a.router.ForgetRegion(id, first)
 		second := a.router.Region(id)

@@ -62,8 +62,8 @@ func (s *shells) newUserActor() actor.Actor { return &userActor{shells: s} }
 
 // spawnRegion starts a region under a new name, because a region with the same ID may still be waiting for its last
 // commit.
-func (s *shells) spawnRegion(id board.RegionID) *actor.PID {
+func (s *shells) spawnRegion(id board.Region) *actor.PID {
 	memory := &regionMemory{}
-	name := fmt.Sprintf("region-%s-%d", id, s.regionInstances.Add(1))
+	name := fmt.Sprintf("region-%s-%d", id.Key(), s.regionInstances.Add(1))
 	return s.node.Env.Spawn(name, func() actor.Actor { return newRegionActor(id, s, memory) })
 }

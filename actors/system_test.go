@@ -357,7 +357,7 @@ func TestRegionSizeChangesUnderLoad(t *testing.T) {
 			n.change(func(s *board.Settings) { s.RegionSize = size })
 			eventually(t, "old regions are gone", func() bool {
 				for id := range n.router.AllRegions() {
-					if id.Size != size {
+					if id.Width != size {
 						return false
 					}
 				}

@@ -70,15 +70,14 @@ func (d *RegionDelays) worker(runsJobs func() bool) worker.Worker {
 // AddTo fills in the waiting times and refusals of the board's regions. It leaves them out if the jobs node does not answer.
 func (d *RegionDelays) AddTo(ctx context.Context, regions []board.RegionReport) {
 	byBlock, err := d.share(ctx, delaysReport{Address: d.address, Delays: d.own(), WantsSum: true})
-	if err != nil || len(regions) == 0 {
+	if err != nil {
 		return
 	}
-	size, byRegion := regions[0].Rect.Width, map[board.RegionID]user.Delays{}
-	for block, delays := range byBlock {
-		byRegion[block.Region(size)] = byRegion[block.Region(size)].Plus(delays)
-	}
 	for i, region := range regions {
-		delays := byRegion[board.RegionID{Size: size, Col: region.Col, Row: region.Row}]
+		var delays user.Delays
+		for block := range region.Rect.Blocks() {
+			delays = delays.Plus(byBlock[block])
+		}
 		regions[i].RefusedPerSecond = float64(delays.Refused) / actors.RateSeconds
 		if delays.Confirmed > 0 {
 			regions[i].WaitMs = float64(delays.WaitedMs) / float64(delays.Confirmed)

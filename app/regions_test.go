@@ -17,7 +17,9 @@ func TestRegionDelaysOfAllNodes(t *testing.T) {
 		d.own = func() user.BlockDelays { return user.BlockDelays{board.NewBlockID(2, 0): {Confirmed: 1, WaitedMs: 10}} }
 		check := func(want ...float64) {
 			t.Helper()
-			regions := []board.RegionReport{{Rect: board.Rect{Width: 200}}, {Col: 1}}
+			regions := []board.RegionReport{
+				{Rect: board.Rect{Width: 200, Height: 200}}, {Rect: board.Rect{X: 200, Width: 200, Height: 200}},
+			}
 			d.AddTo(t.Context(), regions)
 			if got := []float64{regions[0].WaitMs, regions[1].WaitMs, regions[1].RefusedPerSecond}; !slices.Equal(got, want) {
 				t.Errorf("got %v, want %v", got, want)

@@ -102,18 +102,6 @@ func (p Point) Tile() int { return (p.Y%ChunkSize)*ChunkSize + p.X%ChunkSize }
 // Block returns the block that holds the tile. The point must lie within 0..9999.
 func (p Point) Block() BlockID { return NewBlockID(p.X/BlockSize, p.Y/BlockSize) }
 
-// RegionID identifies a region, a square of blocks that one actor runs. Size is its side in tiles. Col and Row count regions.
-type RegionID struct{ Size, Col, Row int }
-
-// String returns the region's key, as "100/3/7": size, column, row.
-func (r RegionID) String() string { return fmt.Sprintf("%d/%d/%d", r.Size, r.Col, r.Row) }
-
-// Region returns the region of the given size (a multiple of 100 tiles) that contains the block.
-func (b BlockID) Region(size int) RegionID {
-	blocks := size / BlockSize
-	return RegionID{Size: size, Col: b.Col() / blocks, Row: b.Row() / blocks}
-}
-
 // Rect is a rectangle of tiles; X and Y are its upper left tile, Width and Height its extent in tiles.
 type Rect struct {
 	X      int `json:"x"`

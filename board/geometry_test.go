@@ -38,21 +38,6 @@ func TestGridsAgree(t *testing.T) {
 	})
 }
 
-func TestRegionsHoldTheirBlocks(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		size := rapid.IntRange(1, SideMax/BlockSize).Draw(t, "blocks") * BlockSize
-		p, q := drawPoint(t), drawPoint(t)
-		r := p.Block().Region(size)
-		rect := Rect{r.Col * size, r.Row * size, size, size}
-		if r.Size != size || !rect.Contains(p) {
-			t.Fatalf("region %v of %v covers %v", r, p, rect)
-		}
-		if same := q.Block().Region(size) == r; same != rect.Contains(q) {
-			t.Fatalf("%v in region %v: %v; in %v: %v", q, r, same, rect, rect.Contains(q))
-		}
-	})
-}
-
 func TestCorners(t *testing.T) {
 	for _, c := range []struct {
 		point Point
@@ -142,10 +127,7 @@ func TestRectsMeet(t *testing.T) {
 	})
 }
 
-func TestRegionAndPointStrings(t *testing.T) {
-	if got := NewBlockID(6, 14).Region(200).String(); got != "200/3/7" {
-		t.Errorf("got %q, want 200/3/7", got)
-	}
+func TestPointString(t *testing.T) {
 	if got := (Point{-1, 1000}).String(); got != "(-1,1000)" {
 		t.Errorf("got %q, want (-1,1000)", got)
 	}

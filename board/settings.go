@@ -62,6 +62,9 @@ type Settings struct {
 	// Paused marks a freeze as a pause, which moderators may end. A board that is Frozen but not Paused is closed.
 	Paused bool `json:"paused,omitempty"`
 
+	// Regions lists the regions that operators have split, merged or moved. Setting RegionSize empties the list.
+	Regions []Region `json:"regions,omitempty"`
+
 	// OpenArea is the part of the board that is shown and can be painted; zero: all of it. See Shown.
 	OpenArea Rect `json:"open_area,omitzero"`
 
@@ -188,13 +191,14 @@ func (s *Settings) CheckPlacement(p Point, c Colour) Code {
 	return CodeOK
 }
 
-// Public returns the settings that everybody may see. It omits the sign-in mode, the private settings, and the plan, which contains
-// operators' names. Of the plan, it reveals only the time of the next planned opening or closing,
+// Public returns the settings that everybody may see. It omits the sign-in mode, the private settings,
+// the listed regions, which contain nodes' addresses, and the plan, which contains operators' names.
+// Of the plan, it reveals only the time of the next planned opening or closing,
 // and whether that ends the event.
 // It lists the board outside the open area as protected, for clients that do not know open areas.
 func (s *Settings) Public() Settings {
 	public := *s
-	public.Plan, public.SignIn, public.PrivateByHost = nil, "", false
+	public.Plan, public.Regions, public.SignIn, public.PrivateByHost = nil, nil, "", false
 	public.Protected = append(slices.Clip(s.Protected), s.outsideOpenArea()...)
 	for _, f := range SettingFields {
 		if f.Private {

@@ -66,6 +66,9 @@ func (p *SettingsPatch) Apply(s Settings) Settings {
 	if p.Frozen != nil {
 		s.Paused = false
 	}
+	if p.RegionSize != nil {
+		s.Regions = nil
+	}
 	if p.Private != nil {
 		s.PrivateByHost = false
 	}

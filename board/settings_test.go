@@ -205,8 +205,7 @@ func FuzzSettings(f *testing.F) {
 		if !s.Bounds().Contains(p) || int(colour) >= len(s.Palette) || !p.Chunk().Valid() || !s.HasChunk(p.Chunk()) {
 			t.Errorf("%v in colour %d is allowed by %s", p, colour, b)
 		}
-		r := p.Block().Region(s.RegionSize)
-		if !(Rect{r.Col * r.Size, r.Row * r.Size, r.Size, r.Size}).Contains(p) {
+		if r := s.RegionOf(p.Block()); !r.Contains(p) {
 			t.Errorf("%v does not lie in its region %v", p, r)
 		}
 		for _, area := range s.Protected {

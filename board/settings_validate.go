@@ -26,9 +26,7 @@ func (s *Settings) Validate() error {
 	if s.CooldownMs < 0 || s.CooldownMs > CooldownMsMax {
 		errs.addf("a cooldown of %g hours is not possible: use 0 to 24", float64(s.CooldownMs)/(60*60*1000))
 	}
-	if s.RegionSize < BlockSize || s.RegionSize > SideMax || s.RegionSize%BlockSize != 0 {
-		errs.addf("region size %d is not possible: use a multiple of %d, up to %d", s.RegionSize, BlockSize, SideMax)
-	}
+	s.validateLayout(&errs)
 	s.validatePalette(&errs)
 	s.validateOpenArea(&errs)
 	if len(s.Protected) > ProtectedMax {

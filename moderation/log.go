@@ -163,8 +163,8 @@ func settingsEntries(history []board.SettingsRecord) []LogEntry {
 
 // changes returns the new values of the fields that differ, by JSON name. It uses reflection so that the log also covers future settings.
 func changes(old, next board.Settings) map[string]any {
-	old.Version = next.Version
-	for _, s := range []*board.Settings{&old, &next} { // an empty list equals a missing one, and is never null
+	old.Version, old.Regions = next.Version, next.Regions // only operators care where regions run
+	for _, s := range []*board.Settings{&old, &next} {    // an empty list equals a missing one, and is never null
 		s.Plan = append([]board.PlannedChange{}, s.Plan...)
 		s.Protected = append([]board.Rect{}, s.Protected...)
 	}

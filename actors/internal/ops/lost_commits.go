@@ -57,8 +57,9 @@ func (o *Operator) describe(p store.Partition) string {
 	if p.Class != store.ClassBlock {
 		return p.String()
 	}
-	region := board.BlockID(p.Index).Region(o.node.Settings().RegionSize)
-	return fmt.Sprintf("region %d,%d (%v)", region.Col, region.Row, p)
+	settings := o.node.Settings()
+	col, row := colAndRow(settings, settings.RegionOf(board.BlockID(p.Index)))
+	return fmt.Sprintf("region %d,%d (%v)", col, row, p)
 }
 
 // lossError returns the warning about some losses, or nil if there are none.

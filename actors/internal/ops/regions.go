@@ -7,40 +7,61 @@ import (
 	"github.com/placed-board/placed/actors/internal/query"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/balance"
 )
 
 // Regions returns the regions of the board, row by row, with their owners and placements per second as this node sees
 // them. It returns nil if the feed does not answer.
 func (o *Operator) Regions(ctx context.Context) []board.RegionReport {
-	ctx, cancel := context.WithTimeout(ctx, query.FeedTimeout)
-	defer cancel()
-	rates, err := node.Ask(ctx, func(reply func(router.BlockRates)) {
-		o.node.Env.Send(o.router.Local.Feed, router.GetRates{Reply: reply})
-	})
+	rates, err := o.blockRates(ctx)
 	if err != nil {
 		return nil
 	}
 	settings := o.node.Settings()
-	size, bounds := settings.RegionSize, settings.Bounds()
 	var reports []board.RegionReport
-	index := map[board.RegionID]int{} // each region's position in reports
-	for y := 0; y < bounds.Height; y += size {
-		for x := 0; x < bounds.Width; x += size {
-			id := board.Point{X: x, Y: y}.Block().Region(size)
-			index[id] = len(reports)
-			reports = append(reports, board.RegionReport{
-				Col:   id.Col,
-				Row:   id.Row,
-				Rect:  board.Rect{X: x, Y: y, Width: size, Height: size},
-				Owner: o.router.Ownership.RegionOwner(id),
-			})
-		}
+	index := map[board.Region]int{} // each region's position in reports
+	for i, region := range settings.RegionsIn(settings.Bounds()) {
+		col, row := colAndRow(settings, region)
+		index[region] = i
+		reports = append(reports, board.RegionReport{
+			Col: col, Row: row, Rect: region.Rect, Owner: o.router.Ownership.RegionOwner(region), MovedTo: region.Node,
+		})
 	}
 	for _, c := range rates.Counts {
-		if i, ok := index[c.Block.Region(size)]; ok {
+		if i, ok := index[settings.RegionOf(c.Block)]; ok {
 			reports[i].Placements += c.Placements
 			reports[i].PerSecond += rates.PerSecond[c.Block]
 		}
 	}
 	return reports
+}
+
+// colAndRow returns the fields Col and Row of a region's board.RegionReport.
+func colAndRow(settings *board.Settings, region board.Region) (col, row int) {
+	unit := settings.RegionSize
+	if len(settings.Regions) > 0 {
+		unit = board.BlockSize
+	}
+	return region.X / unit, region.Y / unit
+}
+
+// PlanBalance returns the plan that would even out the load of the cluster. It fails if the feed does not answer.
+func (o *Operator) PlanBalance(ctx context.Context, cluster board.ClusterReport) (board.BalancePlan, error) {
+	rates, err := o.blockRates(ctx)
+	if err != nil {
+		return board.BalancePlan{}, err
+	}
+	return balance.Plan(balance.Load{
+		Cluster: cluster, Settings: *o.node.Settings(),
+		PerSecond: rates.PerSecond, Seconds: node.RateSeconds, Owner: o.router.Ownership.RegionOwner,
+	}), nil
+}
+
+// blockRates asks the feed, which sees the placements of all nodes.
+func (o *Operator) blockRates(ctx context.Context) (router.BlockRates, error) {
+	ctx, cancel := context.WithTimeout(ctx, query.FeedTimeout)
+	defer cancel()
+	return node.Ask(ctx, func(reply func(router.BlockRates)) {
+		o.node.Env.Send(o.router.Local.Feed, router.GetRates{Reply: reply})
+	})
 }

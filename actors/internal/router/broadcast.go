@@ -15,8 +15,8 @@ import (
 const RegisterAgainMs = 1500
 
 // ApplySettings installs rules as the node's settings, unless the node already has that version or a newer one. It
-// tells the shards, the feed, the regions and the other nodes. If the region size has changed, it retires the old
-// region actors.
+// tells the shards, the feed, the regions and the other nodes. It retires the region actors that the new
+// layout has replaced or moved.
 func (r *Router) ApplySettings(rules *partition.Rules) {
 	if rules.Version() <= r.node.Rules().Version() {
 		return
@@ -27,7 +27,7 @@ func (r *Router) ApplySettings(rules *partition.Rules) {
 	}
 	r.ToFeed(feed.SettingsChanged{Rules: rules})
 	for id, pid := range r.AllRegions() {
-		if id.Size != rules.Settings().RegionSize {
+		if !rules.Settings().HasRegion(id) {
 			r.retire(id, pid)
 			continue
 		}

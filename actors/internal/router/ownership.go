@@ -16,7 +16,7 @@ type Ownership interface {
 	// ShardOwner returns the address of the node that owns a shard, or "" if no node does.
 	ShardOwner(shard int) string
 	// RegionOwner returns the address of the node that owns a region, or "" if no node does.
-	RegionOwner(id board.RegionID) string
+	RegionOwner(id board.Region) string
 	// Alive reports whether the node at an address is a member in the newest view.
 	Alive(address string) bool
 }
@@ -35,7 +35,7 @@ type singleNode struct{ Address string }
 func (a singleNode) ShardOwner(int) string { return a.Address }
 
 // RegionOwner implements Ownership.
-func (a singleNode) RegionOwner(board.RegionID) string { return a.Address }
+func (a singleNode) RegionOwner(board.Region) string { return a.Address }
 
 // Alive implements Ownership.
 func (a singleNode) Alive(address string) bool { return address == a.Address }
@@ -49,7 +49,7 @@ type clusterOwnership struct {
 // owners holds the owners of shards and regions in one view.
 type owners struct {
 	shards  [board.Shards]string // the owners' addresses
-	regions sync.Map             // board.RegionID -> the owner's address; filled on demand
+	regions sync.Map             // board.Region -> the owner's address; filled on demand
 
 	alive        map[string]bool   // the members' addresses
 	serving      []string          // the addresses of the members that may own shards and regions
@@ -108,12 +108,15 @@ func (o *owners) restartedSince(before *owners) (addresses []string) {
 func (c *clusterOwnership) ShardOwner(shard int) string { return c.known.Load().shards[shard] }
 
 // RegionOwner implements Ownership.
-func (c *clusterOwnership) RegionOwner(id board.RegionID) string {
+func (c *clusterOwnership) RegionOwner(id board.Region) string {
 	known := c.known.Load()
+	if id.Node != "" && slices.Contains(known.serving, id.Node) { // a faulty node does not serve
+		return id.Node
+	}
 	if owner, ok := known.regions.Load(id); ok {
 		return owner.(string)
 	}
-	owner := c.network.Owner("region/" + id.String())
+	owner := c.network.Owner("region/" + id.Key())
 	known.regions.Store(id, owner)
 	return owner
 }

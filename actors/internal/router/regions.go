@@ -33,7 +33,7 @@ func (r *Router) applyOrForward(m region.ApplyPlacements) {
 // placements that would have to be forwarded a second time; their shard sends them again.
 func (r *Router) Requeue(block board.BlockID, message region.Message) {
 	if m, ok := message.(region.ApplyPlacements); ok {
-		m.SettingsVersion = r.node.Rules().Version() // the receiver must know the region size that this node uses
+		m.SettingsVersion = r.node.Rules().Version() // the receiver must know the layout that this node uses
 		if m.NoForward && !r.OwnsBlock(block) {
 			r.node.Metrics.Undeliverable.WithLabelValues("region").Inc()
 			return
@@ -45,7 +45,7 @@ func (r *Router) Requeue(block board.BlockID, message region.Message) {
 }
 
 // toRegionAt delivers a message to the region actor of a node.
-func (r *Router) toRegionAt(address string, id board.RegionID, message region.Message) {
+func (r *Router) toRegionAt(address string, id board.Region, message region.Message) {
 	if address == r.node.Self.Address {
 		r.node.Env.Send(r.Region(id), message)
 		return
@@ -67,8 +67,8 @@ func (r *Router) toRegionAt(address string, id board.RegionID, message region.Me
 }
 
 // regionOf returns the region that runs a block under the newest settings of this node.
-func (r *Router) regionOf(block board.BlockID) board.RegionID {
-	return block.Region(r.node.Settings().RegionSize)
+func (r *Router) regionOf(block board.BlockID) board.Region {
+	return r.node.Settings().RegionOf(block)
 }
 
 // OwnsBlock reports whether this node owns the region that runs a block.
@@ -77,7 +77,7 @@ func (r *Router) OwnsBlock(block board.BlockID) bool {
 }
 
 // Region returns the actor of a region on this node, and spawns it at first use.
-func (r *Router) Region(id board.RegionID) *actor.PID {
+func (r *Router) Region(id board.Region) *actor.PID {
 	r.regionsMu.RLock()
 	pid := r.regions[id]
 	r.regionsMu.RUnlock()
@@ -94,7 +94,7 @@ func (r *Router) Region(id board.RegionID) *actor.PID {
 }
 
 // AllRegions returns the regions that run on this node.
-func (r *Router) AllRegions() map[board.RegionID]*actor.PID {
+func (r *Router) AllRegions() map[board.Region]*actor.PID {
 	r.regionsMu.RLock()
 	defer r.regionsMu.RUnlock()
 	return maps.Clone(r.regions)
@@ -102,7 +102,7 @@ func (r *Router) AllRegions() map[board.RegionID]*actor.PID {
 
 // ForgetRegion stops routing messages to a region actor that is about to stop. It does nothing if a newer actor already
 // runs the region.
-func (r *Router) ForgetRegion(id board.RegionID, pid *actor.PID) {
+func (r *Router) ForgetRegion(id board.Region, pid *actor.PID) {
 	r.regionsMu.Lock()
 	defer r.regionsMu.Unlock()
 	if r.regions[id].GetId() == pid.Id {
@@ -111,7 +111,7 @@ func (r *Router) ForgetRegion(id board.RegionID, pid *actor.PID) {
 }
 
 // retire stops routing to a region actor, and tells it to finish its work and stop.
-func (r *Router) retire(id board.RegionID, pid *actor.PID) {
+func (r *Router) retire(id board.Region, pid *actor.PID) {
 	r.ForgetRegion(id, pid)
 	r.node.Env.Send(pid, RetireRegion{})
 }

@@ -64,7 +64,7 @@ func TestForwardedOnce(t *testing.T) {
 		n := &node.State{Env: env, Self: coretest.NodeA, Network: network, Metrics: node.NewMetrics(prometheus.NewRegistry())}
 		n.SetRules(coretest.Rules(nil, nil))
 		r := New(n)
-		r.Local.SpawnRegion = func(board.RegionID) *actor.PID { return actor.NewPID("a:1", "region") }
+		r.Local.SpawnRegion = func(board.Region) *actor.PID { return actor.NewPID("a:1", "region") }
 		for range board.Shards {
 			r.Local.Shards = append(r.Local.Shards, actor.NewPID("a:1", "shard"))
 		}

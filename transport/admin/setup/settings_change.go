@@ -134,6 +134,13 @@ func decodeReplacement(current *board.Settings, encoded []byte) (board.Settings,
 		return next, problem.New(problem.BadRequest, "the plan is changed by plan_add and plan_remove")
 	}
 	next.Plan = current.Plan
+	if next.Regions != nil && !slices.Equal(next.Regions, current.Regions) {
+		return next, problem.New(problem.BadRequest, "regions is read-only: change it with POST /admin/v1/regions")
+	}
+	next.Regions = nil
+	if next.RegionSize == current.RegionSize {
+		next.Regions = current.Regions
+	}
 	next.PrivateByHost = current.PrivateByHost && next.Private
 	if !next.Frozen { // only a frozen board can be paused
 		next.Paused = false
