@@ -94,11 +94,6 @@ func (a *Admin) DrainNode(ctx context.Context) error {
 	return a.json(ctx, http.MethodPost, "/admin/v1/cluster/drain", struct{}{}, &struct{}{})
 }
 
-// Regions returns every region of the board, row by row.
-func (a *Admin) Regions(ctx context.Context) ([]board.RegionReport, error) {
-	return adminCall[[]board.RegionReport](ctx, a, http.MethodGet, "/admin/v1/regions", nil)
-}
-
 // Backup returns an archive of the board as it is now; the caller closes it. An archive without its checksums is
 // truncated. There is no timeout other than ctx.
 func (a *Admin) Backup(ctx context.Context) (io.ReadCloser, error) {

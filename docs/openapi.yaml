@@ -2415,6 +2415,41 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/ClusterReport"}}
         default: {$ref: "#/components/responses/Problem"}
+  /admin/v1/cluster/balance:
+    servers: [{url: "http://localhost:8081"}]
+    get:
+      tags: [operators]
+      operationId: adminPlanBalance
+      summary: The plan that would even out the load of the nodes
+      security: [{admin: []}]
+      responses:
+        "200":
+          description: The plan. Nothing has changed.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/BalancePlan"}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [operators]
+      operationId: adminBalance
+      summary: Carry out a plan
+      description: A plan for an older version of the settings gets 409.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [plan]
+              additionalProperties: false
+              properties:
+                plan: {$ref: "#/components/schemas/BalancePlan"}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "204": {description: "The new layout is stored, and the surplus sessions begin to reconnect."}
+        default: {$ref: "#/components/responses/Problem"}
   /admin/v1/cluster/drain:
     servers: [{url: "http://localhost:8081"}]
     post:
@@ -2470,7 +2505,7 @@ paths:
     post:
       tags: [operators]
       operationId: adminPostMapAction
-      summary: Change the region size, or drain any node
+      summary: Change regions, balance the cluster, or drain any node
       security: [{admin: []}]
       parameters:
         - name: Placed-Page
@@ -2483,7 +2518,7 @@ paths:
         content:
           application/json: {schema: {$ref: "#/components/schemas/MapAction"}}
       responses:
-        "204": {description: "The size is stored, or the drain has started."}
+        "204": {description: "The change is stored, or the drain has started."}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/regions:
     servers: [{url: "http://localhost:8081"}]
@@ -2497,6 +2532,33 @@ paths:
           description: The regions.
           content:
             application/json: {schema: {type: array, items: {$ref: "#/components/schemas/RegionReport"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [operators]
+      operationId: adminChangeRegions
+      summary: Split, merge or move the regions that overlap an area
+      description: An impossible change gets 422. A node that cannot run regions gets 409, as does any change during an upgrade.
+      security: [{admin: []}]
+      parameters: [{$ref: "#/components/parameters/Operator"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [action, area]
+              additionalProperties: false
+              properties:
+                action: {$ref: "#/components/schemas/RegionAction"}
+                area: {$ref: "#/components/schemas/Rect"}
+                node: {type: string, description: "For move: the address of a node that serves. Without it, the hash chooses again."}
+                by: {type: string}
+                why: {$ref: "#/components/schemas/Why"}
+      responses:
+        "200":
+          description: The settings with the new layout.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SettingsRecord"}}
         default: {$ref: "#/components/responses/Problem"}
   /admin/v1/tiles/{x}/{y}/history:
     servers: [{url: "http://localhost:8081"}]
@@ -3952,6 +4014,11 @@ components:
         cooldown_ms: {$ref: "#/components/schemas/SettingCooldownMs"}
         saved_turns: {$ref: "#/components/schemas/SettingSavedTurns"}
         region_size: {$ref: "#/components/schemas/SettingRegionSize"}
+        regions:
+          type: array
+          maxItems: 128
+          description: The regions that operators have split, merged or moved. Read-only. Setting region_size empties it.
+          items: {$ref: "#/components/schemas/ListedRegion"}
         frozen: {$ref: "#/components/schemas/SettingFrozen"}
         paused: {$ref: "#/components/schemas/SettingPaused"}
         protected: {$ref: "#/components/schemas/SettingProtected"}
@@ -5076,16 +5143,19 @@ components:
       required: [action]
       additionalProperties: false
       properties:
-        action: {type: string, enum: [resize, drain]}
+        action: {type: string, enum: [resize, split, merge, move, balance, drain]}
+        area: {$ref: "#/components/schemas/Rect"}
+        plan: {$ref: "#/components/schemas/BalancePlan"}
         size: {type: integer, description: "For resize: the side of a region in tiles, a multiple of 100."}
-        node: {type: string, description: "For drain: the address of a member."}
+        node: {type: string, description: "For move and drain: the address of a member."}
     MapState:
       type: object
-      required: [cluster, regions]
+      required: [cluster, regions, balance]
       additionalProperties: false
       properties:
         cluster: {$ref: "#/components/schemas/ClusterReport"}
         regions: {$ref: "#/components/schemas/MapRegions"}
+        balance: {$ref: "#/components/schemas/BalancePlan"}
         traffic:
           type: array
           description: The last three minutes, oldest first. Seconds without a jobs node are missing.
@@ -5093,13 +5163,14 @@ components:
     MapRegions:
       type: object
       description: The figures of RegionReport as lists, each with all regions row by row.
-      required: [width, height, size, advice, addresses, owner, per_second, wait_ms, refused_per_second]
+      required: [width, height, size, addresses, rect, owner, per_second, wait_ms, refused_per_second]
       additionalProperties: false
       properties:
         width: {type: integer, description: Of the board.}
         height: {type: integer, description: Of the board.}
-        size: {type: integer, description: The side of a region in tiles.}
-        advice: {type: string, description: "One of idle, fine, overloaded, large and blocks."}
+        size: {type: integer, description: The setting region_size.}
+        rect: {type: array, description: "Each has x, y, width and height.", items: {type: array, minItems: 4, maxItems: 4, items: {type: integer}}}
+        moved: {type: object, additionalProperties: {type: string}, description: "The moved_to of regions, by their indexes."}
         addresses: {type: array, items: {type: string}, description: Of the owners. An empty one stands for nobody.}
         owner: {type: array, items: {type: integer}, description: Indexes into addresses.}
         per_second: {type: array, items: {type: number}}
@@ -5117,8 +5188,51 @@ components:
         refused: {type: number}
         timed: {type: number, description: The placements that got their first answer.}
         waited_ms: {type: number, description: The sum of their waiting times.}
+    RegionAction:
+      type: string
+      enum: [split, merge, move]
+      description: A split halves each side that is longer than one block. A merge needs regions that form a rectangle.
+    RegionChange:
+      type: object
+      description: Changes all regions that overlap the area.
+      required: [action, area]
+      additionalProperties: false
+      properties:
+        action: {$ref: "#/components/schemas/RegionAction"}
+        area: {$ref: "#/components/schemas/Rect"}
+        node: {type: string, description: "For move: the address of a node."}
+    ListedRegion:
+      type: object
+      required: [x, y, width, height]
+      additionalProperties: false
+      properties:
+        x: {type: integer}
+        y: {type: integer}
+        width: {type: integer}
+        height: {type: integer}
+        node: {type: string, description: The address of the node to which it was moved.}
+    BalancePlan:
+      type: object
+      required: [settings_version, changes, nodes]
+      additionalProperties: false
+      properties:
+        settings_version: {$ref: "#/components/schemas/Count"}
+        changes: {type: array, description: In order., items: {$ref: "#/components/schemas/RegionChange"}}
+        nodes: {type: array, items: {$ref: "#/components/schemas/NodeLoad"}}
+    NodeLoad:
+      type: object
+      description: The load of one node, now and after the plan.
+      required: [address, per_second, per_second_after, sessions, sessions_after]
+      additionalProperties: false
+      properties:
+        address: {type: string}
+        per_second: {type: number, description: "Placements in its regions, over the last ten seconds."}
+        per_second_after: {type: number}
+        sessions: {$ref: "#/components/schemas/Count"}
+        sessions_after: {$ref: "#/components/schemas/Count"}
     RegionReport:
       type: object
+      description: col and row count regions. Once a region is split, merged or moved, they count blocks of 100 tiles.
       required: [col, row, rect, owner, placements, per_second]
       additionalProperties: false
       properties:
@@ -5126,6 +5240,7 @@ components:
         row: {$ref: "#/components/schemas/Count"}
         rect: {$ref: "#/components/schemas/Rect"}
         owner: {type: string, description: "Address of a node; empty when nobody serves."}
+        moved_to: {type: string, description: "The node to which an operator has moved it. It owns the region whenever it serves."}
         placements: {$ref: "#/components/schemas/Count"}
         per_second: {type: number, description: Placement rate over the last ten seconds.}
         wait_ms: {type: number, description: "How long a recorded placement has waited for the region in those seconds, on average."}

@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/mappage"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
@@ -193,6 +194,7 @@ func (s *Server) assembleAdmin() {
 		Operations:         deps.Admin,
 		Board:              deps.Board,
 		ClusterInfo:        completeClusterInfo{deps.ClusterInfo, s},
+		Steering:           s.newSteering(),
 		Maintenance:        deps.Maintenance,
 		Exporter:           deps.Exporter,
 		Registry:           deps.Names,
@@ -221,14 +223,22 @@ func (s *Server) assembleAdmin() {
 	})
 }
 
+// newSteering returns what the operators' API and the operators' page change the cluster with.
+func (s *Server) newSteering() *operate.Steering {
+	return &operate.Steering{
+		Info:         completeClusterInfo{s.deps.ClusterInfo, s},
+		Settings:     s.deps.Board.Settings,
+		Versions:     s.deps.Admin,
+		ShedSessions: s.deps.ShedSessions,
+	}
+}
+
 // assembleMapPage builds the operators' page.
 func (s *Server) assembleMapPage() {
 	cfg, deps := &s.cfg, &s.deps
 	s.mapPage = &mappage.API{
 		Web:         cfg.Web,
-		Info:        completeClusterInfo{deps.ClusterInfo, s},
-		Settings:    deps.Board.Settings,
-		Versions:    deps.Admin,
+		Steering:    s.newSteering(),
 		Upgrade:     deps.Upgrade,
 		Timeout:     cfg.QueryTimeout,
 		Log:         s.log,

@@ -113,6 +113,8 @@ type Deps struct {
 	Drain func()
 	// DrainMember asks any member of the cluster to drain and exit. Without it, the operators' page cannot drain.
 	DrainMember func(ctx context.Context, address string) error
+	// ShedSessions makes any member ask some of its sessions to reconnect. Without it, balancing moves only regions.
+	ShedSessions func(ctx context.Context, address string, count int) error
 	// Upgrade returns the board's format, and why it is not the newest.
 	Upgrade func() board.UpgradeReport
 	// Traffic returns the last minutes of all nodes' answers to placements, oldest first.

@@ -315,6 +315,10 @@ func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
 
+func (*fakeSystem) PlanBalance(context.Context, board.ClusterReport) (board.BalancePlan, error) {
+	return board.BalancePlan{}, nil
+}
+
 func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {
 	return f.Duties().Has(needed) && !f.lacksSettings.Load()
 }

@@ -25,7 +25,11 @@ func (threeRegions) Cluster(context.Context) board.ClusterReport {
 }
 
 func (threeRegions) Regions(context.Context) []board.RegionReport {
-	return []board.RegionReport{{Owner: "b:1"}, {Owner: "a:1", PerSecond: 50}, {Owner: "b:1", PerSecond: 1.04}}
+	return []board.RegionReport{
+		{Owner: "b:1", Rect: board.Rect{Width: 100, Height: 200}},
+		{Owner: "a:1", Rect: board.Rect{X: 100, Width: 100, Height: 100}, PerSecond: 50},
+		{Owner: "b:1", Rect: board.Rect{X: 100, Y: 100, Width: 100, Height: 100}, PerSecond: 1.04, MovedTo: "c:1"},
+	}
 }
 
 // The page must show the regions and all faults, even while the jobs node hangs.
@@ -40,7 +44,8 @@ func TestRegionMapState(t *testing.T) {
 	})
 	state := h.admin("GET", mappage.Path+"/state", "")
 	for _, want := range []string{
-		`"advice":"blocks","addresses":["b:1","a:1"],"owner":[0,1,0],"per_second":[0,50,1],"wait_ms":[0,250,0]`,
+		`"addresses":["b:1","a:1"],"rect":[[0,0,100,200],[100,0,100,100],[100,100,100,100]]`,
+		`"owner":[0,1,0],"per_second":[0,50,1],"wait_ms":[0,250,0]`, `"moved":{"2":"c:1"}`,
 		`"slow":[1]`, `"machine":"c:1"`,
 	} {
 		wantContain(t, string(state.body), want)

@@ -53,6 +53,7 @@ type Deps struct {
 	Board       Board
 	Events      setup.EventArchive
 	ClusterInfo operate.ClusterInfo
+	Steering    *operate.Steering
 	Maintenance operate.Maintenance
 	Exporter    operate.Exporter  // optional
 	Attachments *attachment.Store // keeps the rules, the links and the logo

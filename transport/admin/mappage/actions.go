@@ -2,7 +2,6 @@ package mappage
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 
@@ -30,9 +29,11 @@ func checkSite(r *http.Request) error {
 
 // action is the body of a request to actionsPath.
 type action struct {
-	Action string `json:"action"`
-	Size   int    `json:"size"` // for "resize", in tiles
-	Node   string `json:"node"` // for "drain": the address of a member
+	Action string            `json:"action"`
+	Size   int               `json:"size"` // for "resize", in tiles
+	Area   board.Rect        `json:"area"` // for "split", "merge" and "move"
+	Node   string            `json:"node"` // for "move" and "drain": the address of a member
+	Plan   board.BalancePlan `json:"plan"` // for "balance"
 }
 
 func (a *API) postAction(w http.ResponseWriter, r *http.Request) error {
@@ -45,14 +46,20 @@ func (a *API) postAction(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), a.Timeout)
 	defer cancel()
+	author := staff.Authorship{By: staff.OperatorName(r), Why: "changed on the operators' page"}
 	var err error
 	switch body.Action {
 	case "resize":
-		err = a.resize(ctx, body.Size, staff.OperatorName(r))
+		err = a.Steering.Resize(ctx, body.Size, author)
+	case "split", "merge", "move":
+		change := board.RegionChange{Action: board.RegionAction(body.Action), Area: body.Area, Node: body.Node}
+		_, err = a.Steering.Change(ctx, change, author)
+	case "balance":
+		err = a.Steering.Balance(ctx, &body.Plan, author)
 	case "drain":
-		err = a.drain(ctx, body.Node, staff.OperatorName(r))
+		err = a.drain(ctx, body.Node, author.By)
 	default:
-		err = problem.New(problem.BadRequest, "action is resize or drain")
+		err = problem.New(problem.BadRequest, "action is resize, split, merge, move, balance or drain")
 	}
 	if err != nil {
 		return err
@@ -61,28 +68,10 @@ func (a *API) postAction(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// resize stores a version of the settings with another region size.
-func (a *API) resize(ctx context.Context, size int, operator string) error {
-	current := a.Settings().Settings
-	if size == current.RegionSize {
-		return nil
-	}
-	next := current
-	next.Version, next.RegionSize = current.Version+1, size
-	if faults := current.ValidateChange(&next); faults != nil {
-		return problem.Faults(faults)
-	}
-	_, err := a.Versions.ChangeSettings(ctx, current.Version, next, operator, "changed on the operators' page")
-	if errors.Is(err, board.ErrConflict) {
-		return problem.New(problem.Conflict, "somebody else has just changed the settings: try again")
-	}
-	return err
-}
-
 // drain asks a member to hand over its work and exit. The node connects to no other address.
 func (a *API) drain(ctx context.Context, address, operator string) error {
 	hasAddress := func(member board.NodeReport) bool { return member.Address == address }
-	if !slices.ContainsFunc(a.Info.Cluster(ctx).Members, hasAddress) {
+	if !slices.ContainsFunc(a.Steering.Info.Cluster(ctx).Members, hasAddress) {
 		return problem.New(problem.Refused, "no member of the cluster has the address "+address)
 	}
 	if a.DrainMember == nil {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/traffic"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -29,20 +29,10 @@ func HasPath(path string) bool {
 	return path == Path || path == statePath || path == picturePath || path == actionsPath
 }
 
-// ClusterInfo describes the nodes and the regions.
-type ClusterInfo interface {
-	// Cluster returns the members of the cluster and all faults, as this node sees them.
-	Cluster(ctx context.Context) board.ClusterReport
-	// Regions returns all regions, row by row; nil when they are not known now.
-	Regions(ctx context.Context) []board.RegionReport
-}
-
 // API holds the handlers. It is safe for concurrent use.
 type API struct {
 	Web      fs.FS // the built files of package web; may be nil
-	Info     ClusterInfo
-	Settings func() board.SettingsRecord
-	Versions moderation.Settings // stores each version of the settings
+	Steering *operate.Steering
 	Upgrade  func() board.UpgradeReport
 	Picture  route.Handler // answers with a small PNG of the whole board
 	Timeout  time.Duration // an action that takes longer fails

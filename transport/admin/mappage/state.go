@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/regionadvice"
 	"github.com/placed-board/placed/internal/traffic"
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/problem"
@@ -22,40 +21,43 @@ const delaysTimeout = 500 * time.Millisecond
 type state struct {
 	Cluster board.ClusterReport `json:"cluster"`
 	Regions regionTable         `json:"regions"`
+	Balance board.BalancePlan   `json:"balance"`
 	Traffic []traffic.Sample    `json:"traffic,omitempty"`
 }
 
 // regionTable has a list for each figure, with the regions row by row.
 // That takes a tenth of the bytes of a list of board.RegionReport.
 type regionTable struct {
-	Width     int               `json:"width"` // of the board, in tiles
-	Height    int               `json:"height"`
-	Size      int               `json:"size"` // of a region
-	Advice    regionadvice.Kind `json:"advice"`
-	Addresses []string          `json:"addresses"` // of the owners; "" stands for nobody
+	Width     int      `json:"width"` // of the board, in tiles
+	Height    int      `json:"height"`
+	Size      int      `json:"size"`      // the setting region_size
+	Addresses []string `json:"addresses"` // of the owners; "" stands for nobody
 
+	Rect             [][4]int  `json:"rect"`  // x, y, width and height
 	Owner            []int     `json:"owner"` // an index into Addresses
 	PerSecond        []float64 `json:"per_second"`
 	WaitMs           []float64 `json:"wait_ms"`
 	RefusedPerSecond []float64 `json:"refused_per_second"`
 
-	Slow []int `json:"slow,omitempty"` // the indexes of the regions that do not keep up
+	Slow  []int          `json:"slow,omitempty"`  // the indexes of the regions that do not keep up
+	Moved map[int]string `json:"moved,omitempty"` // board.RegionReport.MovedTo, by index
 }
 
 func (a *API) getState(w http.ResponseWriter, r *http.Request) error {
-	settings := a.Settings()
-	regions := a.Info.Regions(r.Context())
-	if len(regions) == 0 || a.Settings().Width != settings.Width { // the page would get the rows wrong
+	info, settings := a.Steering.Info, a.Steering.Settings()
+	regions := info.Regions(r.Context())
+	current := state{Cluster: info.Cluster(r.Context())}
+	var err error
+	if current.Balance, err = info.PlanBalance(r.Context(), current.Cluster); err != nil || regions == nil {
 		return problem.Refusal(board.CodeBusy, 0)
 	}
-	current := state{Cluster: a.Info.Cluster(r.Context())}
 	current.Cluster.Upgrade = a.Upgrade()
 	if a.AddDelays != nil {
 		ctx, cancel := context.WithTimeout(r.Context(), delaysTimeout)
 		defer cancel()
 		a.AddDelays(ctx, regions)
 	}
-	current.Regions = newRegionTable(settings.Bounds(), regions)
+	current.Regions = newRegionTable(&settings.Settings, regions)
 	if a.Traffic != nil {
 		current.Traffic = a.Traffic()
 	}
@@ -68,19 +70,24 @@ func (a *API) getState(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func newRegionTable(bounds board.Rect, regions []board.RegionReport) regionTable {
+func newRegionTable(settings *board.Settings, regions []board.RegionReport) regionTable {
 	table := regionTable{
-		Width: bounds.Width, Height: bounds.Height, Size: regions[0].Rect.Width, Advice: regionadvice.KindFor(regions),
+		Width: settings.Width, Height: settings.Height, Size: settings.RegionSize, Moved: map[int]string{},
 	}
 	for i, region := range regions {
 		if !slices.Contains(table.Addresses, region.Owner) {
 			table.Addresses = append(table.Addresses, region.Owner)
 		}
+		r := region.Rect
+		table.Rect = append(table.Rect, [4]int{r.X, r.Y, r.Width, r.Height})
 		table.Owner = append(table.Owner, slices.Index(table.Addresses, region.Owner))
 		table.PerSecond = append(table.PerSecond, roundToTenths(region.PerSecond))
 		table.WaitMs = append(table.WaitMs, roundToTenths(region.WaitMs))
 		table.RefusedPerSecond = append(table.RefusedPerSecond, roundToTenths(region.RefusedPerSecond))
-		if regionadvice.Slow(region) {
+		if region.MovedTo != "" {
+			table.Moved[i] = region.MovedTo
+		}
+		if region.IsSlow() {
 			table.Slow = append(table.Slow, i)
 		}
 	}

@@ -153,6 +153,8 @@ export type SettingsRecord = {
     readonly cooldown_ms: SettingCooldownMs;
     readonly saved_turns?: SettingSavedTurns;
     readonly region_size: SettingRegionSize;
+    /** @description The regions that operators have split, merged or moved. Read-only. Setting region_size empties it. */
+    readonly regions?: readonly ListedRegion[];
     readonly frozen: SettingFrozen;
     readonly paused?: SettingPaused;
     readonly protected: SettingProtected;
@@ -1250,15 +1252,18 @@ export type NodeReport = {
 };
 export type MapAction = {
     /** @enum {string} */
-    readonly action: "resize" | "drain";
+    readonly action: "resize" | "split" | "merge" | "move" | "balance" | "drain";
+    readonly area?: Rect;
+    readonly plan?: BalancePlan;
     /** @description For resize: the side of a region in tiles, a multiple of 100. */
     readonly size?: number;
-    /** @description For drain: the address of a member. */
+    /** @description For move and drain: the address of a member. */
     readonly node?: string;
 };
 export type MapState = {
     readonly cluster: ClusterReport;
     readonly regions: MapRegions;
+    readonly balance: BalancePlan;
     /** @description The last three minutes, oldest first. Seconds without a jobs node are missing. */
     readonly traffic?: readonly TrafficSample[];
 };
@@ -1267,10 +1272,14 @@ export type MapRegions = {
     readonly width: number;
     /** @description Of the board. */
     readonly height: number;
-    /** @description The side of a region in tiles. */
+    /** @description The setting region_size. */
     readonly size: number;
-    /** @description One of idle, fine, overloaded, large and blocks. */
-    readonly advice: string;
+    /** @description Each has x, y, width and height. */
+    readonly rect: readonly (readonly number[])[];
+    /** @description The moved_to of regions, by their indexes. */
+    readonly moved?: {
+        readonly [key: string]: string;
+    };
     /** @description Of the owners. An empty one stands for nobody. */
     readonly addresses: readonly string[];
     /** @description Indexes into addresses. */
@@ -1290,12 +1299,43 @@ export type TrafficSample = {
     /** @description The sum of their waiting times. */
     readonly waited_ms: number;
 };
+export type RegionAction = "split" | "merge" | "move";
+export type RegionChange = {
+    readonly action: RegionAction;
+    readonly area: Rect;
+    /** @description For move: the address of a node. */
+    readonly node?: string;
+};
+export type ListedRegion = {
+    readonly x: number;
+    readonly y: number;
+    readonly width: number;
+    readonly height: number;
+    /** @description The address of the node to which it was moved. */
+    readonly node?: string;
+};
+export type BalancePlan = {
+    readonly settings_version: Count;
+    /** @description In order. */
+    readonly changes: readonly RegionChange[];
+    readonly nodes: readonly NodeLoad[];
+};
+export type NodeLoad = {
+    readonly address: string;
+    /** @description Placements in its regions, over the last ten seconds. */
+    readonly per_second: number;
+    readonly per_second_after: number;
+    readonly sessions: Count;
+    readonly sessions_after: Count;
+};
 export type RegionReport = {
     readonly col: Count;
     readonly row: Count;
     readonly rect: Rect;
     /** @description Address of a node; empty when nobody serves. */
     readonly owner: string;
+    /** @description The node to which an operator has moved it. It owns the region whenever it serves. */
+    readonly moved_to?: string;
     readonly placements: Count;
     /** @description Placement rate over the last ten seconds. */
     readonly per_second: number;
