@@ -13,8 +13,9 @@ import (
 )
 
 type clusterCommand struct {
-	Status clusterStatus `cmd:"" help:"Show the cluster as this node sees it."`
-	Drain  clusterDrain  `cmd:"" help:"Drain this node: hand over its partitions, move its sessions to other nodes, and stop it."`
+	Status  clusterStatus  `cmd:"" help:"Show the cluster as this node sees it."`
+	Balance clusterBalance `cmd:"" help:"Spread the busy regions and the sessions evenly over the nodes. Shows its plan first."`
+	Drain   clusterDrain   `cmd:"" help:"Drain this node: hand over its partitions, move its sessions to other nodes, and stop it."`
 
 	JoinCommand clusterJoinCommand `cmd:"" help:"Print the command that adds a machine. It is secret. Run this on the node's own machine."`
 }

@@ -48,8 +48,8 @@ type Command struct {
 	Event     eventCommand     `cmd:"" help:"Start the next event; list the finished ones."`
 	Board     boardCommand     `cmd:"" help:"Reset the board."`
 	Status    statusCommand    `cmd:"" help:"Show the node's status."`
-	Cluster   clusterCommand   `cmd:"" help:"Show the nodes of the board; add or drain one."`
-	Region    regionCommand    `cmd:"" help:"Show the regions; change their size."`
+	Cluster   clusterCommand   `cmd:"" help:"Show and balance the nodes; add or drain one."`
+	Region    regionCommand    `cmd:"" help:"Show, split, merge, move and resize regions."`
 	Verify    verifyCommand    `cmd:"" help:"Check the stored board for inconsistencies by replaying its history."`
 }
 

@@ -11,13 +11,15 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/regionadvice"
 )
 
 type regionCommand struct {
-	List regionList `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
-	Top  regionTop  `cmd:"" help:"Show the busiest regions with their waiting times and refusals, and whether another size would help."`
-	Size regionSize `cmd:"" help:"Change the region size while the board runs."`
+	List  regionList  `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
+	Top   regionTop   `cmd:"" help:"Show the busiest regions with their waiting times and refusals, and whether balancing would help."`
+	Split regionSplit `cmd:"" help:"Divide regions into quarters or halves. A block of 100x100 tiles is the smallest region."`
+	Merge regionMerge `cmd:"" help:"Join neighbouring regions that form a rectangle."`
+	Move  regionMove  `cmd:"" help:"Run regions on a node of your choice. While that node is gone or faulty, others run them."`
+	Size  regionSize  `cmd:"" help:"Divide the whole board into equal regions. Undoes all splits, merges and moves."`
 }
 
 type regionList struct{}
@@ -34,9 +36,21 @@ func (regionList) Run(ctx context.Context, root *Command, s *terminal.Streams) e
 func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
 	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\twait\trefused per second\n")
 	for _, r := range regions {
-		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), cmp.Or(r.Owner, "nobody"),
+		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), ownerText(&r),
 			r.Placements, r.PerSecond, r.WaitMs, r.RefusedPerSecond)
 	}
+}
+
+// ownerText names a region's owner, and says whether an operator has chosen it.
+func ownerText(r *board.RegionReport) string {
+	owner := cmp.Or(r.Owner, "nobody")
+	switch r.MovedTo {
+	case "":
+		return owner
+	case r.Owner:
+		return owner + " (moved)"
+	}
+	return owner + " (in place of " + r.MovedTo + ")"
 }
 
 // shades show placement rates, from zero to the highest.
@@ -45,35 +59,42 @@ const shades = " .:-=+*#%@"
 func ownerLetter(i int) byte { return 'a' + byte(i%26) }
 
 // regionMap draws the board: a letter for the owner of each region, and beside it how busy it is.
+// A column or row of the map begins wherever a region begins, so a large region may fill several.
 func regionMap(regions []board.RegionReport) string {
 	var owners []string
+	var xs, ys []int
 	maxRate := 0.0
-	for _, r := range regions {
-		if !slices.Contains(owners, r.Owner) {
-			owners = append(owners, r.Owner)
-		}
-		maxRate = max(maxRate, r.PerSecond)
-	}
-	slices.Sort(owners)
-	var b strings.Builder
+	regionOf := map[board.BlockID]*board.RegionReport{}
 	for i, r := range regions {
-		if r.Col == 0 && i > 0 {
-			b.WriteByte('\n')
+		owners, xs, ys = append(owners, r.Owner), append(xs, r.Rect.X), append(ys, r.Rect.Y)
+		maxRate = max(maxRate, r.PerSecond)
+		for block := range r.Rect.Blocks() {
+			regionOf[block] = &regions[i]
 		}
-		owner := slices.Index(owners, r.Owner)
-		b.WriteByte(ownerLetter(owner))
-		shade := 0
-		if r.PerSecond > 0 {
-			shade = 1 + int(r.PerSecond/maxRate*float64(len(shades)-2))
-		}
-		b.WriteByte(shades[shade])
 	}
-	b.WriteByte('\n')
+	owners, xs, ys = sortedSet(owners), sortedSet(xs), sortedSet(ys)
+	var b strings.Builder
+	for _, y := range ys {
+		for _, x := range xs {
+			r := regionOf[board.Point{X: x, Y: y}.Block()]
+			shade := 0
+			if r.PerSecond > 0 {
+				shade = 1 + int(r.PerSecond/maxRate*float64(len(shades)-2))
+			}
+			b.WriteByte(ownerLetter(slices.Index(owners, r.Owner)))
+			b.WriteByte(shades[shade])
+		}
+		b.WriteByte('\n')
+	}
 	for i, owner := range owners {
 		fmt.Fprintf(&b, "%c = %s\n", ownerLetter(i), cmp.Or(owner, "nobody"))
 	}
 	fmt.Fprintf(&b, "%q: from 0 to %.1f placements a second\n", shades, maxRate)
 	return b.String()
+}
+
+func sortedSet[T cmp.Ordered](list []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
 
 type regionTop struct {
@@ -87,8 +108,12 @@ func (c regionTop) Run(ctx context.Context, root *Command, s *terminal.Streams) 
 	}
 	var advice string
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) ([]board.RegionReport, error) {
+		plan, err := a.PlanBalance(ctx)
+		if err != nil {
+			return nil, err
+		}
+		advice = regionAdvice(root, &plan)
 		regions, err := a.Regions(ctx)
-		advice = regionadvice.For(regions)
 		slices.SortStableFunc(regions, func(a, b board.RegionReport) int {
 			return cmp.Or(cmp.Compare(b.PerSecond+b.RefusedPerSecond, a.PerSecond+a.RefusedPerSecond), cmp.Compare(b.Placements, a.Placements))
 		})
@@ -107,25 +132,27 @@ type regionSize struct {
 // Run changes the region size.
 func (c regionSize) Run(ctx context.Context, root *Command, s *terminal.Streams) error {
 	change := client.SettingsChange{Patch: &board.SettingsPatch{RegionSize: &c.Size}, Why: c.Why}
-	var oldSize int
-	noteSize := func(current *board.Settings, _ *client.SettingsChange) error {
-		oldSize = current.RegionSize
+	var old board.Settings
+	noteLayout := func(current *board.Settings, _ *client.SettingsChange) error {
+		old = *current
 		return nil
 	}
 	return call(ctx, root, s, func(ctx context.Context, a *client.Admin) (board.SettingsRecord, error) {
-		return changeSettings(ctx, a, change, noteSize)
-	}, func(w *tabwriter.Writer, r board.SettingsRecord) { printResize(w, oldSize, &r.Settings) })
+		return changeSettings(ctx, a, change, noteLayout)
+	}, func(w *tabwriter.Writer, r board.SettingsRecord) { printResize(w, &old, &r.Settings) })
 }
 
 // printResize says what a change of the region size moves.
-func printResize(w *tabwriter.Writer, oldSize int, s *board.Settings) {
-	if oldSize == s.RegionSize {
-		fmt.Fprintf(w, "The region size is already %d, so nothing moves.\n", oldSize)
+func printResize(w *tabwriter.Writer, old, next *board.Settings) {
+	if old.RegionSize == next.RegionSize && len(old.Regions) == 0 {
+		fmt.Fprintf(w, "The region size is already %d, so nothing moves.\n", old.RegionSize)
 		return
 	}
-	regions := func(size int) int { return ((s.Width + size - 1) / size) * ((s.Height + size - 1) / size) }
-	fmt.Fprintf(w, "region size\t%d (was %d)\n", s.RegionSize, oldSize)
-	fmt.Fprintf(w, "regions\t%d (was %d)\n", regions(s.RegionSize), regions(oldSize))
+	fmt.Fprintf(w, "region size\t%d (was %d)\n", next.RegionSize, old.RegionSize)
+	fmt.Fprintf(w, "regions\t%d (was %d)\n", len(next.RegionsIn(next.Bounds())), len(old.RegionsIn(old.Bounds())))
+	if len(old.Regions) > 0 {
+		fmt.Fprintln(w, "All splits, merges and moves are undone.")
+	}
 	fmt.Fprintln(w, "The blocks move to the owners of the new regions while people play. No stored data is copied.")
 	fmt.Fprintln(w, "To see the owners, run: placed ctl region list")
 }

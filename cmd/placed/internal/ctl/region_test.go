@@ -14,7 +14,7 @@ func TestRegionMap(t *testing.T) {
 		owner string
 		rate  float64
 	}{{"b:1", 0}, {"a:1", 0.1}, {"b:1", 10}, {"", 0}, {"a:1", 5}, {"b:1", 9.9}} {
-		regions = append(regions, board.RegionReport{Col: i % 3, Row: i / 3, Owner: r.owner, PerSecond: r.rate})
+		regions = append(regions, board.RegionReport{Rect: board.NewBlockID(i%3, i/3).Rect(), Owner: r.owner, PerSecond: r.rate})
 	}
 	const want = "c b.c@\n" +
 		"a b+c%\n" +

@@ -54,6 +54,9 @@ func printSettings(w *tabwriter.Writer, r board.SettingsRecord) {
 func printRecord(w *tabwriter.Writer, r *board.SettingsRecord) {
 	fmt.Fprintf(w, "version\t%d\nsize\t%dx%d\ncooldown\t%v\nregion size\t%d\nfrozen\t%v\n", r.Version, r.Width, r.Height,
 		milliseconds(r.CooldownMs), r.RegionSize, r.Frozen)
+	for _, region := range r.Regions {
+		fmt.Fprintf(w, "region\t%s\n", formatRegion(region))
+	}
 	if r.Paused {
 		fmt.Fprint(w, "paused\ttrue\n")
 	}

@@ -55,6 +55,7 @@ func settingsChanges(old, next *board.Settings) []string {
 	if old.RegionSize != next.RegionSize {
 		add("region size %d", next.RegionSize)
 	}
+	out = append(out, listChanges("region", old.Regions, next.Regions, formatRegion)...)
 	if old.Frozen != next.Frozen {
 		add("%s", either(next.Frozen, "frozen", "no longer frozen"))
 	}

@@ -69,7 +69,7 @@ func patchText(settings board.Settings, p *board.SettingsPatch) string {
 		old.CooldownMs = -1
 	}
 	if p.RegionSize != nil {
-		old.RegionSize = 0
+		old.RegionSize, old.Regions = 0, nil
 	}
 	if p.Frozen != nil {
 		old.Frozen = !next.Frozen
