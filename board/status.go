@@ -23,7 +23,7 @@ type Status struct {
 	FrozenFully     bool             `json:"frozen_fully"`    // every shard is frozen, and no earlier placement is pending
 	ShardsInForce   []uint64         `json:"shards_in_force"` // the active settings version of each shard; OpsShard is last
 	OpenCharges     int              `json:"open_charges"`    // pending placements in the outboxes
-	Regions         int              `json:"regions"`         // running actors
+	Regions         int              `json:"regions"`         // owned by this node
 	Blocks          int              `json:"blocks"`          // loaded
 	Users           int              `json:"users"`           // running actors
 	Counters        map[string]int64 `json:"counters"`
@@ -106,7 +106,7 @@ type NodeReport struct {
 	Sessions        int    `json:"sessions"` // websockets
 	Online          int    `json:"online"`   // people, however many sessions each has
 	Shards          int    `json:"shards"`   // owned by this node
-	Regions         int    `json:"regions"`  // running actors
+	Regions         int    `json:"regions"`  // owned by this node
 	Blocks          int    `json:"blocks"`   // loaded
 	Users           int    `json:"users"`    // running actors
 	SettingsVersion uint64 `json:"settings_version"`

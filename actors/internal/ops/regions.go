@@ -36,6 +36,16 @@ func (o *Operator) Regions(ctx context.Context) []board.RegionReport {
 	return reports
 }
 
+// regionsByOwner counts the regions that each node owns, by its address.
+func (o *Operator) regionsByOwner() map[string]int {
+	settings := o.node.Settings()
+	counts := map[string]int{}
+	for _, region := range settings.RegionsIn(settings.Bounds()) {
+		counts[o.router.Ownership.RegionOwner(region)]++
+	}
+	return counts
+}
+
 // colAndRow returns the fields Col and Row of a region's board.RegionReport.
 func colAndRow(settings *board.Settings, region board.Region) (col, row int) {
 	unit := settings.RegionSize

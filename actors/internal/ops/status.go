@@ -35,7 +35,7 @@ func (o *Operator) Status(context.Context) board.Status {
 		SettingsVersion: rules.Version(),
 		InForce:         true, // all shards use the newest settings; checked below
 		OpenCharges:     o.Unfinished(),
-		Regions:         len(o.router.AllRegions()), // only those that run on this node
+		Regions:         o.regionsByOwner()[o.node.Self.Address],
 		Blocks:          int(o.node.Blocks.Load()),
 		Users:           int(o.node.Users.Load()),
 	}
@@ -123,7 +123,7 @@ func (o *Operator) Cluster(context.Context) board.ClusterReport {
 		Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(), Overloaded: o.health.Overloaded(),
 	}
 	members := o.members()
-	reports := o.heardNodes()
+	reports, regions := o.heardNodes(), o.regionsByOwner()
 	for _, info := range members {
 		member := reports[info.Address] // empty if the member has sent no status lately
 		member.Address = info.Address
@@ -131,6 +131,7 @@ func (o *Operator) Cluster(context.Context) board.ClusterReport {
 		member.Serving = info.Serving
 		member.Edge = info.Edge
 		member.Version = info.Version
+		member.Regions = regions[info.Address]
 		for shard := range board.Shards {
 			if o.router.Ownership.ShardOwner(shard) == info.Address {
 				member.Shards++
@@ -163,7 +164,6 @@ func (o *Operator) heardNodes() map[string]board.NodeReport {
 		Ready:           o.readiness().Ready,
 		Sessions:        o.node.Online.Sessions(),
 		Online:          o.node.Online.People(),
-		Regions:         len(o.router.AllRegions()), // only those that run on this node
 		Blocks:          int(max(0, o.node.Blocks.Load())),
 		Users:           int(max(0, o.node.Users.Load())),
 		SettingsVersion: o.node.Rules().Version(),
@@ -175,7 +175,6 @@ func (o *Operator) heardNodes() map[string]board.NodeReport {
 			SkewMs:          peer.SkewMs(o.node.Clock.Read()),
 			Sessions:        peer.Sessions,
 			Online:          peer.Online,
-			Regions:         peer.Regions,
 			Blocks:          peer.BlocksLoaded,
 			Users:           peer.Users,
 			SettingsVersion: peer.SettingsVersion,
