@@ -46,7 +46,7 @@ func (w *world) drawSavedTurns() int {
 func (w *world) changeSettings(n *simNode) {
 	base := n.rules()
 	next := *base.Settings()
-	switch w.rand.IntN(8) {
+	switch w.rand.IntN(11) {
 	case 0:
 		next.SavedTurns = w.drawSavedTurns()
 		fallthrough
@@ -57,7 +57,9 @@ func (w *world) changeSettings(n *simNode) {
 	case 4, 5:
 		next.Frozen = !next.Frozen
 	case 6:
-		next.RegionSize = 100 * (1 + w.rand.IntN(3))
+		next.RegionSize, next.Regions = 100*(1+w.rand.IntN(3)), nil
+	case 8, 9, 10:
+		next, _ = w.drawRegionChange().Apply(next) // an impossible change leaves the settings as they are
 	case 7:
 		next.Protected = nil
 		if w.chance(0.6) {
@@ -65,6 +67,18 @@ func (w *world) changeSettings(n *simNode) {
 		}
 	}
 	w.submitSettings(n, base.Version(), next)
+}
+
+// drawRegionChange returns a split, a merge or a move. The node of a move may die later.
+func (w *world) drawRegionChange() board.RegionChange {
+	change := board.RegionChange{
+		Action: []board.RegionAction{board.RegionSplit, board.RegionMerge, board.RegionMove}[w.rand.IntN(3)],
+		Area:   board.Rect{X: w.rand.IntN(110), Y: w.rand.IntN(110), Width: 1 + w.rand.IntN(110), Height: 1 + w.rand.IntN(110)},
+	}
+	if w.chance(0.8) {
+		change.Node = w.someNode().node.Address
+	}
+	return change
 }
 
 func (w *world) submitSettings(n *simNode, base uint64, next board.Settings) {

@@ -3,10 +3,12 @@ package transport
 import (
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/testkit/testjson"
 	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/admin/operate"
 )
@@ -124,4 +126,31 @@ func TestRegionMapResize(t *testing.T) {
 		wantStatus(t, body, res, status)
 	}
 	wantContain(t, string(h.admin("GET", mappage.Path+"/state", "").body), `"size":200`)
+}
+
+// A program that replaces all settings keeps the layout, unless it changes the region size.
+func TestReplacedSettingsKeepTheLayout(t *testing.T) {
+	h := startReal(t, nil, nil)
+	merge := `{"action":"merge","area":{"x":0,"y":0,"width":101,"height":1}}`
+	wantStatus(t, "merge", h.do("POST", h.adminURL+mappage.Path+"/actions", merge, asAdmin, contentJSON, fromMapPage), 204)
+	for _, c := range []struct {
+		name           string
+		edit           func(*board.Settings)
+		status, listed int
+	}{
+		{"unchanged", func(*board.Settings) {}, 200, 1},
+		{"left out", func(s *board.Settings) { s.Regions = nil }, 200, 1},
+		{"edited", func(s *board.Settings) { s.Regions[0].Node = "b:1" }, 400, 1},
+		{"with another size", func(s *board.Settings) { s.RegionSize = 200 }, 200, 0},
+	} {
+		var before, after board.Settings
+		testjson.Decode(t, h.admin("GET", "/admin/v1/settings", "").body, &before)
+		c.edit(&before)
+		body, _ := json.Marshal(map[string]any{"base": before.Version, "settings": before})
+		wantStatus(t, c.name, h.admin("PUT", "/admin/v1/settings", string(body)), c.status)
+		testjson.Decode(t, h.admin("GET", "/admin/v1/settings", "").body, &after)
+		if len(after.Regions) != c.listed {
+			t.Errorf("%s: got the regions %v", c.name, after.Regions)
+		}
+	}
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,4 +56,48 @@ func TestRegionCommands(t *testing.T) {
 	for want, args := range map[string][]string{"--count 0": {"top", "-n", "0"}, "region size 150": {"size", "150", "--why", "a test"}} {
 		wantExit(t, s.ctl(append([]string{"region"}, args...)...), 2, want)
 	}
+}
+
+// TestRegionLayoutCommands splits, merges and moves regions. The layout has a history, and survives a restart.
+func TestRegionLayoutCommands(t *testing.T) {
+	flags := []string{"--data-dir", t.TempDir(), "--width", "400", "--height", "200", "--region-size", "200"}
+	s := serve(t, flags...)
+	change := func(args ...string) (rects []string) {
+		t.Helper()
+		var regions []board.RegionReport
+		s.ctlJSON(&regions, append([]string{"region"}, args...)...)
+		for _, r := range regions {
+			rects = append(rects, fmt.Sprint(r.Col, r.Row, r.Rect, r.MovedTo != ""))
+		}
+		return rects
+	}
+	want := func(got []string, want ...string) {
+		t.Helper()
+		if !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	var cluster board.ClusterReport
+	s.ctlJSON(&cluster, "cluster", "status")
+
+	want(change("split", "150,150", "--why", "a banner"), "0 0 {0 0 100 100} false", "1 0 {100 0 100 100} false",
+		"0 1 {0 100 100 100} false", "1 1 {100 100 100 100} false")
+	want(change("merge", "0,0,200,1"), "0 0 {0 0 200 100} false")
+	want(change("move", "399,0", cluster.Node), "2 0 {200 0 200 200} true")
+	wantExit(t, s.ctl("region", "split", "0,100"), 2, "a block stores its placements in one sequence")
+	wantExit(t, s.ctl("region", "merge", "100,100,101,1"), 2, "merge the area 0,0,400,200")
+	wantExit(t, s.ctl("region", "move", "0,0", "10.0.0.9:1"), 1, "These are: "+cluster.Node)
+	wantExit(t, s.ctl("region", "split", "500,0"), 2, "not on the board")
+	wantExit(t, s.ctl("region", "split", "left"), 2, "X,Y")
+	wantContains(t, s.ctl("settings", "history").stdout, "a banner", "region 200,0,200,200 on "+cluster.Node)
+	wantContains(t, s.ctl("region", "list").stdout, cluster.Node+" (moved)", "\na a a \na a a \n")
+	wantContains(t, s.ctl("cluster", "balance", "--yes").stdout, "Balancing would not help")
+
+	s.stop()
+	s = serve(t, flags...)
+	want(change("list"), "0 0 {0 0 200 100} false", "2 0 {200 0 200 200} true",
+		"0 1 {0 100 100 100} false", "1 1 {100 100 100 100} false")
+	want(change("move", "399,0", "any"), "2 0 {200 0 200 200} false")
+	wantContains(t, s.ctl("region", "size", "200").stdout, "2 (was 4)", "undone")
+	want(change("list"), "0 0 {0 0 200 200} false", "1 0 {200 0 200 200} false")
 }

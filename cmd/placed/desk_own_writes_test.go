@@ -180,6 +180,13 @@ func (s *staffMember) changeSettings() {
 		operator.send("POST", adminPath+"/regions/map/actions", `{"action":"resize","size":200}`).want(204)
 		s.used["POST /regions/map/actions"] = true
 		s.sees("/settings", `"region_size":200`)
+		const move = `{"action":"move","area":{"x":0,"y":0,"width":1,"height":1},"node":%q}`
+		node := s.send("GET", "/cluster", "").field("node")
+		s.change("POST /regions", fmt.Sprintf(move, node))
+		s.sees("/settings", node)
+		version := s.send("GET", "/cluster/balance", "").field("settings_version")
+		s.change("POST /cluster/balance", fmt.Sprintf(`{"plan":{"settings_version":%s,"changes":[`+move+`]}}`, version, ""))
+		s.seesNo("/settings", node)
 	}
 }
 

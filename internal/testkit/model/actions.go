@@ -19,6 +19,9 @@ var actions = []action{
 
 	{"resize", 4, changing(otherSize)},
 	{"resize the regions", 1, (*game).resizeRegions},
+	{"split or merge the regions", 1, (*game).splitOrMerge},
+	{"move a region", 1, (*game).moveRegion},
+	{"balance", 1, (*game).balance},
 	{"set the open area", 3, changing(someOpenArea)},
 	{"open the whole board", 1, changing(noOpenArea)},
 	{"set the title", 2, changing(newTitle)},

@@ -96,6 +96,10 @@ var scenes = []string{
 	"set the open area, stamp all over, look, back up, open the whole board, look, restore, undo, " +
 		"open the whole board, look, undo, look, undo",
 
+	// The layout is a setting. It outlasts a smaller board and all maintenance, and ends with a new region size.
+	"place, split or merge the regions, move a region, back up, place, split or merge the regions, look, restore, look, " +
+		"resize, balance, look, resize, next event, move, look, reset, look, resize the regions",
+
 	// Plans stay possible, and the next event keeps pauses and defences.
 	"plan, plan a pause, plan the captcha, next event, look, reset, plan, reset, plan",
 	"plan an open area, resize, look, cancel a plan, resize",

@@ -25,6 +25,7 @@ type settings struct {
 
 	decided    ranks
 	regionSize int // zero for the default
+	layout     layout
 }
 
 // patch changes one setting. A request or a plan has a list of them.
