@@ -19,6 +19,7 @@ import (
 const (
 	discordHost  = "discord.com"
 	discordPage  = "https://discord.com/oauth2/authorize"
+	discordAPI   = "/api/v10"
 	twitchHost   = "id.twitch.tv"
 	twitchIssuer = "https://id.twitch.tv/oauth2"
 )
@@ -39,6 +40,15 @@ func (p *Provider) StandIn(t testing.TB) []byte {
 	t.Cleanup(func() { http.DefaultTransport = original })
 	return fmt.Appendf(nil, `[{"provider": "discord", "client_id": %[1]q, "client_secret": %[2]q, "min_account_age_days": 30, "server_id": %[3]q},
 		{"provider": "twitch", "client_id": %[1]q, "client_secret": %[2]q}]`, clientID, clientSecret, DiscordServer)
+}
+
+// DiscordAtOwnAddress returns an accounts file in which this provider stands in for Discord, as in a rehearsal.
+// It has the same requirements as the file of StandIn.
+func (p *Provider) DiscordAtOwnAddress() []byte {
+	return fmt.Appendf(nil, `[{"provider": "discord", "client_id": %[1]q, "client_secret": %[2]q,
+		"min_account_age_days": 30, "server_id": %[3]q,
+		"auth_url": "%[4]s/authorize", "token_url": "%[4]s%[5]s/oauth2/token", "user_url": "%[4]s%[5]s/users/@me"}]`,
+		clientID, clientSecret, DiscordServer, p.URL, discordAPI)
 }
 
 type toLoopback struct {

@@ -129,7 +129,7 @@ func redirectURL(request url.Values, key, value string) string {
 }
 
 func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
-	if r.Host == discordHost || r.Host == twitchHost {
+	if r.Host == discordHost || r.Host == twitchHost || strings.HasPrefix(r.URL.Path, discordAPI) {
 		p.serveStandIn(w, r)
 		return
 	}

@@ -27,10 +27,11 @@ type Config struct {
 	MinAccountAgeDays int    `json:"min_account_age_days"`
 	ServerID          string `json:"server_id"` // only members of this server may sign in
 
-	// For oidc.
+	// For oidc. With google and twitch, it names a stand-in for a rehearsal.
 	Issuer string `json:"issuer"`
 
 	// For oauth2. UserURL answers with a JSON object about the person.
+	// With discord and github, the three addresses name a stand-in for a rehearsal.
 	AuthURL    string   `json:"auth_url"`
 	TokenURL   string   `json:"token_url"`
 	UserURL    string   `json:"user_url"`
@@ -117,6 +118,8 @@ func Parse(text []byte) ([]*Provider, error) {
 func (c *Config) complete() error {
 	preset, ok := presets[c.Provider]
 	c.ID = cmp.Or(c.ID, c.Provider)
+	isOpenID := c.Provider == "oidc" || preset.Issuer != ""
+	hasURLs := c.AuthURL+c.TokenURL+c.UserURL != ""
 	switch {
 	case !ok:
 		return fmt.Errorf("%q is unknown: choose discord, github, google, twitch, oidc or oauth2", c.Provider)
@@ -124,16 +127,21 @@ func (c *Config) complete() error {
 		return errors.New("copy client_id and client_secret from the provider")
 	case !validID.MatchString(c.ID):
 		return fmt.Errorf("the id %q must be 1 to 32 lower-case letters, digits or hyphens", c.ID)
-	case c.Provider != "oidc" && c.Issuer != "":
-		return errors.New("issuer is only for the provider oidc")
-	case c.Provider != "oauth2" && c.AuthURL+c.TokenURL+c.UserURL+c.IDField != "":
-		return errors.New("auth_url, token_url, user_url and id_field are only for the provider oauth2")
+	case !isOpenID && c.Issuer != "":
+		return fmt.Errorf("%s has no issuer: give auth_url, token_url and user_url", c.Provider)
+	case isOpenID && hasURLs:
+		return fmt.Errorf("%s has no auth_url, token_url or user_url: give issuer", c.Provider)
+	case hasURLs && (c.AuthURL == "" || c.TokenURL == "" || c.UserURL == ""):
+		// Otherwise a stand-in could receive the tokens of real people.
+		return errors.New("give all of auth_url, token_url and user_url")
+	case c.Provider != "oauth2" && c.IDField != "":
+		return errors.New("id_field is only for the provider oauth2")
 	}
 	c.applyPreset(preset)
 	if err := c.completeRequirements(); err != nil {
 		return err
 	}
-	if c.Provider == "oidc" || c.Issuer != "" {
+	if isOpenID {
 		return CheckURL("issuer", c.Issuer)
 	}
 	return cmp.Or(CheckURL("auth_url", c.AuthURL), CheckURL("token_url", c.TokenURL), CheckURL("user_url", c.UserURL))

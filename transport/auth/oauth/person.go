@@ -82,12 +82,13 @@ var contactDetail = regexp.MustCompile(`\S@\S|^\+\d`)
 // person returns the person with this ID at the provider.
 // The account names the provider by its address, not by its ID in the file.
 // Otherwise user 1 of a new provider could inherit the name of user 1 of the old one.
+// For the same reason, a stand-in can never sign in as a person of the real provider.
 func (p *Provider) person(subject string, fields map[string]any) (Person, error) {
 	if subject == "" || len(subject) > subjectBytesMax {
 		return Person{}, errors.New("the answer has no usable user ID")
 	}
 	realm := cmp.Or(p.cfg.Issuer, p.cfg.Provider)
-	if p.cfg.Provider == "oauth2" {
+	if p.cfg.UserURL != presets[p.cfg.Provider].UserURL {
 		realm = p.cfg.UserURL + "#" + p.cfg.IDField
 	}
 	person := Person{Account: realm + " " + subject}

@@ -2,6 +2,7 @@ package oauth
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -86,6 +87,67 @@ func TestBadRequirementsSayWhatToDo(t *testing.T) {
 	} {
 		if _, err := Parse([]byte(`[{"client_id": "a", "client_secret": "b", "provider": ` + fields + `}]`)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", fields, err, want)
+		}
+	}
+}
+
+// An operator rehearses Discord's requirements against a stand-in. Its people are never those of the real Discord.
+func TestDiscordTakesAStandIn(t *testing.T) {
+	remote := testprovider.Start(t)
+	providers, err := Parse(remote.DiscordAtOwnAddress())
+	if err != nil {
+		t.Fatal(err)
+	}
+	discord := providers[0]
+	member, young := testprovider.DiscordID(2*month), testprovider.DiscordID(time.Hour)
+	remote.Join(member, false, 0)
+	remote.Join(young, false, 0)
+	signInAs := func(id string) (Person, error) {
+		address, _ := discord.Begin(t.Context(), attempt)
+		if !strings.HasPrefix(address, remote.URL+"/") {
+			t.Fatalf("the browser is sent to %s", address)
+		}
+		return discord.Finish(t.Context(), attempt, remote.Agree(t, address, id, "Ann").Query().Get("code"))
+	}
+
+	want := Person{Account: remote.URL + "/api/v10/users/@me#id " + member, Name: "Ann"}
+	if got, err := signInAs(member); err != nil || got != want {
+		t.Errorf("a member: got %+v, %v; want %+v", got, err, want)
+	}
+	if _, err := signInAs(young); !errors.As(err, new(*TooNewError)) {
+		t.Errorf("a new account: got %v", err)
+	}
+	if _, err := signInAs(testprovider.DiscordID(3 * month)); !errors.Is(err, ErrNotMember) {
+		t.Errorf("an outsider: got %v", err)
+	}
+}
+
+// Every preset takes a stand-in, but only a whole one, at an address that is safe for secrets.
+func TestAddressesOfStandIns(t *testing.T) {
+	urls := func(at string) string {
+		return fmt.Sprintf(`"auth_url": "%[1]s/a", "token_url": "%[1]s/t", "user_url": "%[1]s/u"`, at)
+	}
+	const issuer = `"issuer": "http://localhost:9000"`
+	for _, c := range []struct{ provider, fields, account, err string }{
+		{"discord", urls("http://localhost:9000"), "http://localhost:9000/u#id 7", ""},
+		{"github", urls("https://trial.example"), "https://trial.example/u#id 7", ""},
+		{"google", issuer, "http://localhost:9000 7", ""},
+		{"twitch", issuer, "http://localhost:9000 7", ""},
+		{"discord", urls("http://trial.example"), "", "must begin with https://"},
+		{"discord", `"user_url": "http://localhost:9000/u"`, "", "give all of"},
+		{"discord", issuer, "", "discord has no issuer"},
+		{"google", urls("http://localhost:9000"), "", "give issuer"},
+	} {
+		text := fmt.Sprintf(`[{"provider": %q, "client_id": "a", "client_secret": "b", %s}]`, c.provider, c.fields)
+		providers, err := Parse([]byte(text))
+		if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+			t.Errorf("%s: got %v, want the error %q", text, err, c.err)
+		}
+		if err != nil {
+			continue
+		}
+		if got, _ := providers[0].person("7", nil); got.Account != c.account {
+			t.Errorf("%s: got the account %q, want %q", text, got.Account, c.account)
 		}
 	}
 }
