@@ -77,10 +77,11 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 		}
 	}
 	c.announceSignIn(s, server, n.PageURL())
-	// With a public URL, others reach even a loopback address, through a proxy.
-	if loopback && c.Domain == "" && c.PublicURL == "" {
+	// With a public URL, others reach even a loopback address, through a proxy. A cluster has a balancer for that.
+	alone := c.GossipListen == "" && c.EdgeOf == ""
+	if loopback && alone && c.Domain == "" && c.PublicURL == "" {
 		fmt.Fprintf(s.Out, "Only this machine can reach it. For the phones in the room: placed --listen :%s\n", port)
-		if mode == auth.Open && c.EdgeOf == "" && server.Auth().Links.HostCode() != "" { // a board with a host is past its first try
+		if mode == auth.Open && server.Auth().Links.HostCode() != "" { // a board with a host is past its first try
 			fmt.Fprint(s.Out, newcomerTips)
 		}
 	}

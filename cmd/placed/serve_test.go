@@ -83,6 +83,20 @@ func TestStartupBehindAProxy(t *testing.T) {
 	wantLacks(t, proxied.stdout.String(), advice)
 }
 
+// A cluster is no party: its nodes get neither the advice for phones nor the tips for a first try.
+func TestStartupInACluster(t *testing.T) {
+	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
+	remote := testport.Command.Free(t)
+	owner := serve(t, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := serve(t, "--edge-of", remote)
+	for _, node := range []*testNode{edge, owner} {
+		node.stop()
+		wantContains(t, node.stdout.String(), "  cluster ")
+		wantLacks(t, node.stdout.String(), "For the phones in the room")
+		wantLacks(t, node.stdout.String(), newcomerTips)
+	}
+}
+
 // TestServeOnAllInterfaces: on all interfaces, serve prints its network addresses. Its defaults need no warning.
 func TestServeOnAllInterfaces(t *testing.T) {
 	s := startPlaced(t, "serve", "--listen", ":0", "--admin-listen", "127.0.0.1:0", "--store", "mem")
