@@ -17,7 +17,7 @@ import (
 // targetFlags say which server a command measures.
 type targetFlags struct {
 	URL     string `help:"URL of a running node. By default, bench starts its own." placeholder:"URL"`
-	Admin   string `help:"Admin URL of that node, to verify its journals at the end. The token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
+	Admin   string `help:"Admin URL of that node. bench then verifies its journals, reports each node's share, and makes invites if the board needs them. The token is read from PLACED_ADMIN_TOKEN." placeholder:"URL"`
 	Shared  bool   `help:"Other people use the board too, so do not count unexpected placements as errors."`
 	Placed  string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
 	DataDir string `help:"Data folder of the node that bench starts. The default is a temporary one." placeholder:"DIR"`
@@ -49,6 +49,8 @@ type server struct {
 	frontends []*target.Node // the started nodes that accept sessions
 	admin     *client.Admin  // nil with --url, unless --admin is set
 	exclusive bool           // nobody else places
+
+	needsInvites bool // the board does not let programs choose a name
 }
 
 // open starts the server, or connects to --url.
@@ -77,12 +79,30 @@ func (f *targetFlags) open(ctx context.Context) (*server, error) {
 		srv.admin = &client.Admin{URL: f.Admin, Token: os.Getenv("PLACED_ADMIN_TOKEN"), By: "bench"}
 	}
 	srv.api = &client.API{URL: srv.url}
-	config, err := srv.api.Config(ctx)
-	if err != nil {
+	if err := srv.readSettings(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("read the settings of %s: %w", srv.url, err), srv.close())
 	}
-	srv.settings = config.Settings
 	return srv, nil
+}
+
+// readSettings sets settings and needsInvites. With --admin, it can read those of a private board too.
+func (srv *server) readSettings(ctx context.Context) error {
+	if srv.admin == nil || srv.node != nil {
+		config, err := srv.api.Config(ctx)
+		srv.settings = config.Settings
+		return srv.adviseOnSignIn(err)
+	}
+	record, err := srv.admin.Settings(ctx)
+	if err != nil {
+		return err
+	}
+	status, err := srv.admin.Status(ctx)
+	if err != nil {
+		return err
+	}
+	srv.settings = record.Settings
+	srv.needsInvites = record.Captcha || status.Access.Players != board.AudienceAnybody
+	return nil
 }
 
 func (srv *server) close() error {

@@ -11,22 +11,24 @@ import (
 
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/board"
 )
 
 // stormFlags describe the traffic of a storm.
 type stormFlags struct {
 	loadFlags
-	Rate          float64 `help:"Placements per second to offer, all users together." default:"333"`
-	Users         int     `help:"Users who place tiles." default:"2000"`
-	Listeners     int     `help:"Sessions that mirror the whole board. Pairs with the echo server use at most one, because the echo has none." default:"100"`
-	Seed          uint64  `help:"Random seed." default:"1"`
-	CooldownAware bool    `help:"Schedule users only after their cooldown. Otherwise some place too early and must be refused."`
-	ClosedLoop    bool    `help:"Every user places as soon as it may; --rate is ignored."`
-	HotShare      float64 `help:"Fraction of the placements that go to the hot spot." default:"0.8"`
-	HotArea       float64 `help:"Fraction of the board that is the hot spot." default:"0.1"`
-	Doublers      int     `help:"Users who submit on several connections at once, and keep opening and closing more. -1 means 1% of users, at most 20." default:"-1"`
-	Connections   int     `help:"Permanent connections of each such user." default:"3"`
-	RetryShare    float64 `help:"Fraction of the placements that are sent again later, with their old nonce." default:"0.05"`
+	Rate          float64  `help:"Placements per second to offer, all users together." default:"333"`
+	Users         int      `help:"Users who place tiles." default:"2000"`
+	Listeners     int      `help:"Sessions that mirror the whole board. Pairs with the echo server use at most one, because the echo has none." default:"100"`
+	Seed          uint64   `help:"Random seed." default:"1"`
+	CooldownAware bool     `help:"Schedule users only after their cooldown. Otherwise some place too early and must be refused."`
+	ClosedLoop    bool     `help:"Every user places as soon as it may; --rate is ignored."`
+	HotShare      float64  `help:"Fraction of the placements that go to the hot spot." default:"0.8"`
+	HotArea       float64  `help:"Fraction of the board that is the hot spot." default:"0.1"`
+	HotRect       rectFlag `help:"The hot spot, in tiles. It replaces --hot-area." placeholder:"X,Y,WIDTH,HEIGHT"`
+	Doublers      int      `help:"Users who submit on several connections at once, and keep opening and closing more. -1 means 1% of users, at most 20." default:"-1"`
+	Connections   int      `help:"Permanent connections of each such user." default:"3"`
+	RetryShare    float64  `help:"Fraction of the placements that are sent again later, with their old nonce." default:"0.05"`
 }
 
 type stormCommand struct {
@@ -40,6 +42,18 @@ type stormCommand struct {
 	Overload      float64 `help:"On a cluster: measure the capacity, then offer N times that rate." placeholder:"N"`
 }
 
+// rectFlag is a rectangle on the command line.
+type rectFlag board.Rect
+
+// UnmarshalText reads "X,Y,WIDTH,HEIGHT".
+func (r *rectFlag) UnmarshalText(text []byte) error {
+	_, err := fmt.Sscanf(string(text)+"\n", "%d,%d,%d,%d\n", &r.X, &r.Y, &r.Width, &r.Height)
+	if err != nil || !board.Rect(*r).Valid() {
+		return fmt.Errorf("%q is no rectangle: write X,Y,WIDTH,HEIGHT, such as 0,0,400,300", text)
+	}
+	return nil
+}
+
 const doublersDefaultMax = 20
 
 // plan makes the schedule for a board.
@@ -51,7 +65,8 @@ func (f *stormFlags) plan(srv *server) measure.PlanConfig {
 	plan := measure.PlanConfig{
 		Seed: f.Seed, Rate: f.Rate, Warmup: f.Warmup, Duration: f.Duration, Users: f.Users,
 		Width: srv.settings.Width, Height: srv.settings.Height, Colours: openColours(srv),
-		HotShare: f.HotShare, HotArea: f.HotArea, Doublers: doublers, RetryShare: f.RetryShare,
+		HotShare: f.HotShare, HotArea: f.HotArea, HotRect: board.Rect(f.HotRect),
+		Doublers: doublers, RetryShare: f.RetryShare,
 	}
 	if f.CooldownAware {
 		plan.Cooldown = srv.cooldown()
@@ -114,6 +129,10 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	if err := c.plan(srv).Validate(); err != nil && !c.ClosedLoop {
 		return usageError(err)
 	}
+	if hot := c.HotRect; hot.X+hot.Width > srv.settings.Width || hot.Y+hot.Height > srv.settings.Height {
+		return usageError(fmt.Errorf("--hot-rect must lie on the board of %dx%d tiles",
+			srv.settings.Width, srv.settings.Height))
+	}
 	report := out.start(srv.describe(), c.describe())
 	stopProfile, err := profile(c.CPUProfile)
 	if err != nil {
@@ -128,7 +147,7 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 	case c.Pairs > 0:
 		err = c.runPairs(ctx, srv, report, out)
 	default:
-		err = c.runOnce(ctx, srv, report)
+		err = c.runOnce(ctx, srv, report, out)
 	}
 	if err != nil {
 		return err
@@ -137,12 +156,15 @@ func (c *stormCommand) Run(ctx context.Context, out *output) (err error) {
 }
 
 // runOnce runs a single storm, without a baseline.
-func (c *stormCommand) runOnce(ctx context.Context, srv *server, report *measure.Report) error {
+func (c *stormCommand) runOnce(ctx context.Context, srv *server, report *measure.Report, out *output) error {
 	run, err := c.storm(ctx, srv, stormOptions{})
 	if err != nil {
 		return err
 	}
 	run.report(report)
+	if err := srv.reportShares(ctx, run.acceptedByBlock, report); err != nil {
+		out.logf("the report leaves out the nodes' shares: %v", err)
+	}
 	report.Charts = run.curves.charts()
 	report.AddChecks(run.checks...)
 	if c.LatencyLimits {

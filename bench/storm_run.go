@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/load/ledger"
 	"github.com/placed-board/placed/bench/measure"
+	"github.com/placed-board/placed/board"
 )
 
 // lightStormUsers is the number of users in a lightStorm.
@@ -39,6 +40,8 @@ type stormRun struct {
 	lost      int // connections of users and listeners that broke
 	checks    []measure.Check
 	curves    *curves
+
+	acceptedByBlock map[board.BlockID]int // warm-up and end included
 }
 
 // catchUpTimeout is how long listeners may take to catch up after the last placement.
@@ -59,13 +62,25 @@ type stormOptions struct {
 }
 
 // storm connects users and listeners, sends the load, and checks the answers against the board.
-func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOptions) (*stormRun, error) {
+func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOptions) (_ *stormRun, err error) {
 	plan := f.plan(srv)
+	prefix := fmt.Sprintf("bench%s-%x", options.name, time.Now().UnixNano())
+	listenOptions := load.ListenOptions{Dial: options.dial, Balancer: options.balancer}
+	if srv.needsInvites {
+		guests := &guests{admin: srv.admin, url: srv.url, prefix: prefix, stay: plan.Warmup + plan.Duration}
+		defer func() { err = errors.Join(err, guests.revoke(ctx)) }()
+		tokens, err := guests.invite(ctx, f.Users+f.Listeners)
+		if err != nil {
+			return nil, err
+		}
+		options.tokens, listenOptions.Tokens = tokens[:f.Users], tokens[f.Users:]
+		srv.api.SetToken(tokens[0]) // for a private board
+	}
 	before, err := srv.api.Board(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("fetch the board: %w", err)
 	}
-	listeners, err := load.Listen(ctx, srv.urls(), &srv.settings, f.Listeners, load.ListenOptions{Dial: options.dial, Balancer: options.balancer})
+	listeners, err := load.Listen(ctx, srv.urls(), &srv.settings, f.Listeners, listenOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -81,11 +96,10 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 	}
 	s := load.New(config)
 	run := &stormRun{flags: f, curves: newCurves(s)}
-	prefix := fmt.Sprintf("bench%s-%x", options.name, time.Now().UnixNano())
 	sessionOptions := load.SessionOptions{Prefix: prefix, Tokens: options.tokens, Balancer: options.balancer}
 	sessions, err := load.OpenSessions(ctx, s, srv.urls(), sessionOptions)
 	if err != nil {
-		return nil, err
+		return nil, srv.adviseOnSignIn(err)
 	}
 	defer sessions.Close()
 
@@ -112,6 +126,7 @@ func (f *stormFlags) storm(ctx context.Context, srv *server, options stormOption
 		return nil, err
 	}
 	run.result, run.latencies, run.listeners = s.Result(), s.Latencies, listeners.Stats()
+	run.acceptedByBlock = acceptedByBlock(s.Ledger)
 	run.lost = int(sessions.Losses() + run.listeners.Losses)
 	run.fanout = listeners.Fanout(s.Ledger, load.FanoutConfig{
 		Start: s.Start(), From: plan.Warmup, To: plan.Warmup + plan.Duration, Listener: options.healthy,

@@ -90,6 +90,8 @@ type ListenOptions struct {
 	Dial func(i int) DialFunc
 	// Balancer moves the listeners of a dead node to the others.
 	Balancer Balancer
+	// Tokens, if set, has the token of each listener. A private board needs them.
+	Tokens []string
 	// Screens records what ShownAt needs, instead of what Seen and Fanout need.
 	Screens bool
 }
@@ -107,6 +109,9 @@ func Listen(ctx context.Context, urls []string, settings *board.Settings, n int,
 		options := client.Options{Whole: l.parts == nil, Mirror: true, Hooks: client.Hooks{OnFrame: one.onFrame}, Backoff: quickBackoff}
 		if l.parts != nil {
 			options.Chunks = l.parts[part]
+		}
+		if o.Tokens != nil {
+			options.Token = o.Tokens[i]
 		}
 		o.Balancer.route(&options)
 		if o.Dial != nil {

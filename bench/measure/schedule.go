@@ -6,6 +6,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"time"
+
+	"github.com/placed-board/placed/board"
 )
 
 // PlanConfig describes an open-loop run. Equal configs yield the same events.
@@ -22,6 +24,8 @@ type PlanConfig struct {
 
 	HotShare float64 // share of the placements that go to the hot spot, 0..1
 	HotArea  float64 // share of the board's area that the hot spot covers, 0..1
+	// HotRect, unless it is zero, is the hot spot. HotArea is then ignored.
+	HotRect board.Rect
 
 	Doublers   int     // users 0..Doublers-1 always submit on several connections at the same moment
 	RetryShare float64 // share of the other users' placements whose nonce is sent again later, 0..1
@@ -111,7 +115,7 @@ func (c PlanConfig) Events() iter.Seq[Event] {
 type Draws struct {
 	plan PlanConfig
 	rng  *rand.Rand
-	hot  rectangle
+	hot  board.Rect
 }
 
 // Draws returns one of the plan's streams. All streams share the hot spot; equal numbers give equal streams.
@@ -124,7 +128,7 @@ func (c PlanConfig) Draws(stream uint64) *Draws {
 func (d *Draws) Event(at time.Duration, user int) Event {
 	e := Event{At: at, User: user, Colour: uint8(d.rng.IntN(d.plan.Colours))}
 	if d.rng.Float64() < d.plan.HotShare {
-		e.X, e.Y = d.hot.x+d.rng.IntN(d.hot.width), d.hot.y+d.rng.IntN(d.hot.height)
+		e.X, e.Y = d.hot.X+d.rng.IntN(d.hot.Width), d.hot.Y+d.rng.IntN(d.hot.Height)
 	} else {
 		e.X, e.Y = d.rng.IntN(d.plan.Width), d.rng.IntN(d.plan.Height)
 	}
@@ -145,14 +149,16 @@ func (d *Draws) Duration(limit time.Duration) time.Duration {
 	return time.Duration(d.rng.Int64N(int64(max(1, limit))))
 }
 
-type rectangle struct{ x, y, width, height int }
-
-// hotSpot is a rectangle of the board's own proportions with HotArea of its area, at a place drawn from the seed.
-func (c PlanConfig) hotSpot(rng *rand.Rand) rectangle {
+// hotSpot returns HotRect. Without one, it returns a rectangle of the board's own proportions with HotArea of its area,
+// at a place drawn from the seed.
+func (c PlanConfig) hotSpot(rng *rand.Rand) board.Rect {
+	if c.HotRect != (board.Rect{}) {
+		return c.HotRect
+	}
 	side := math.Sqrt(c.HotArea)
 	width := max(1, int(math.Round(float64(c.Width)*side)))
 	height := max(1, int(math.Round(float64(c.Height)*side)))
-	return rectangle{rng.IntN(c.Width - width + 1), rng.IntN(c.Height - height + 1), width, height}
+	return board.Rect{X: rng.IntN(c.Width - width + 1), Y: rng.IntN(c.Height - height + 1), Width: width, Height: height}
 }
 
 // Measured reports whether an intended send time is after the warm-up.

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/placed-board/placed/board"
 )
 
 func planForTest() PlanConfig {
@@ -74,6 +76,26 @@ func TestEventDistribution(t *testing.T) {
 		busiest += n
 	}
 	between("hot columns", float64(busiest)/float64(total), 0.82, 0.92)
+}
+
+// An operator who aims at twelve blocks gets the same load on each, and none elsewhere.
+func TestPlanAimsAtARectangle(t *testing.T) {
+	plan := planForTest()
+	plan.Rate, plan.Warmup, plan.Duration = 12_000, 0, 10*time.Second
+	plan.HotShare, plan.HotRect = 1, board.Rect{X: 200, Y: 100, Width: 400, Height: 300}
+	blocks := map[board.BlockID]int{}
+	for event := range plan.Events() {
+		at := board.Point{X: event.X, Y: event.Y}
+		if !plan.HotRect.Contains(at) {
+			t.Fatalf("%v is outside the rectangle", at)
+		}
+		blocks[at.Block()]++
+	}
+	for block, count := range blocks {
+		if count < 9_500 || count > 10_500 {
+			t.Errorf("block %v has %d placements, want about 10,000", block, count)
+		}
+	}
 }
 
 func TestPlanRespectsTheCooldown(t *testing.T) {
