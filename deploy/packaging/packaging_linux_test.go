@@ -112,6 +112,7 @@ func TestPackages(t *testing.T) {
 		if system != "linux" {
 			continue
 		}
+		checkSharedFiles(t, filepath.Join(dir, "share"))
 		debian := globOne(t, filepath.Join(out, "placed_"+strings.ReplaceAll(number, "-", "~")+"_"+arch+".deb"))
 		files = append(files, filepath.Base(debian))
 		checkDebian(t, debian, arch, commit)
@@ -166,6 +167,7 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 	for _, completion := range []string{"bash-completion/completions/placed", "zsh/vendor-completions/_placed", "fish/vendor_completions.d/placed.fish"} {
 		globOne(t, filepath.Join(root, "usr/share", completion))
 	}
+	checkSharedFiles(t, filepath.Join(root, "usr/share/placed"))
 	text := testfile.Read(t, filepath.Join(root, "usr/lib/systemd/system/placed.service"))
 	unit := string(text)
 	if !strings.Contains(unit, "\nExecStart=/usr/bin/placed serve ") {
@@ -186,6 +188,28 @@ func checkDebian(t *testing.T, debian, arch, commit string) {
 	dpkg("--remove", "placed:"+arch)
 	if _, err := os.Stat(program); err == nil {
 		t.Error("the program is still there after its package was removed")
+	}
+}
+
+// sharedPath matches a path in the manual at which the packages install a file or folder.
+var sharedPath = regexp.MustCompile(`/usr/share/placed/([\w./-]*\w)`)
+
+// checkSharedFiles checks that dir has the repository's files for operators, and every path that the manual names.
+func checkSharedFiles(t *testing.T, dir string) {
+	t.Helper()
+	for _, source := range []string{
+		"docs/proxy", "docs/cache", "deploy/cassandra", "deploy/grafana", "deploy/prometheus/alerts.yml",
+	} {
+		_, name, _ := strings.Cut(source, "/")
+		run(t, "../..", nil, "diff", "-r", source, filepath.Join(dir, name))
+	}
+	manual := run(t, "../../docs", nil, "sh", "-c", "cat *.md")
+	named := sharedPath.FindAllStringSubmatch(manual, -1)
+	if len(named) == 0 {
+		t.Error("the manual names no file in /usr/share/placed")
+	}
+	for _, match := range named {
+		globOne(t, filepath.Join(dir, match[1]))
 	}
 }
 
