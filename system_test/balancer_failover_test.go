@@ -5,7 +5,6 @@ package system_test
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -39,16 +38,7 @@ func startFloatingSite(t *testing.T) *floatingSite {
 	startBalancedNodes(t, w)
 	for i := w.nodes - 1; i >= balancedNodes; i-- {
 		s.haproxies[i] = w.runHAProxy(t, i, "443")
-		dir := t.TempDir()
-		config := filepath.Join(dir, "keepalived.conf")
-		writeFile(t, config, readFile(t, "../docs/proxy/keepalived.conf"))
-		address := fmt.Sprintf("$INTERFACE=%s\n$ADDRESS=%s\n", w.namespace(i), s.address)
-		writeFile(t, filepath.Join(dir, "address.conf"), address)
-		args := []string{"--dont-fork", "--log-console", "--no-syslog", "--use-file", config}
-		for _, flag := range []string{"pid", "vrrp_pid", "checkers_pid", "bfd_pid"} { // the namespaces share /run
-			args = append(args, "--"+flag, filepath.Join(dir, flag))
-		}
-		w.run(t, i, nil, "keepalived", args...)
+		w.runKeepalived(t, i, s.address)
 		s.awaitHolder()
 	}
 	return s

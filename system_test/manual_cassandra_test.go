@@ -4,7 +4,6 @@ package system_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -90,10 +89,10 @@ func (m *manualMachines) shell(commands string) (string, error) {
 
 // startCassandra lets the manual's commands edit each machine's cassandra.yaml, and starts one node after the other.
 func (m *manualMachines) startCassandra() {
-	durable, err := filepath.Abs("../deploy/cassandra/durable")
+	deploy, err := filepath.Abs("../deploy")
 	m.must(err)
-	m.must(os.Symlink(durable, filepath.Join(m.home, "durable")))
-	hosts, commands := m.network.addresses(0, clusterNodes), m.block("bash durable")
+	hosts := m.network.addresses(0, clusterNodes)
+	commands := strings.ReplaceAll(m.block("cassandra/durable"), "/usr/share/placed", deploy)
 	options := cassandratest.Options{
 		Dir: m.t.TempDir(), CQLPort: 9042, StoragePort: 7000, Password: true,
 		Prefix: func(host string) []string { return m.network.execPrefix(slices.Index(hosts, host)) },
