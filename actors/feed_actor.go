@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/duty"
 )
 
 // feedPoll asks the feed to check whether a frame is due. From: the feed's timer.
@@ -103,7 +104,8 @@ func (a *feedActor) makeFrame(wallMs int64) {
 	if a.reloading && a.lacksBlocks() {
 		return
 	}
-	effects := a.core.Receive(wallMs, feed.Tick{})
+	live := !a.reloading && a.node.Loading.Count() == 0 && a.health.Duties().Has(duty.ShowTiles)
+	effects := a.core.Receive(wallMs, feed.Tick{Live: live})
 	// Reader.BoardBody uses these two numbers to notice that its cached board is outdated. Store them before sending
 	// the frame, so that a client with the frame cannot fetch an older board. The settings version is needed because
 	// new settings can change the board without a frame.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -18,6 +19,12 @@ const (
 	chunkRecentMax = 256
 	// imagesRetryMs is how long the feed waits for BlockImages before it asks again.
 	imagesRetryMs = 500
+	// overtakenWaitMs is how long a chunk's image waits for the placements that it has overtaken. They normally come
+	// with their node's next message, within TickMs. After the wait, they count as lost, and the image replaces them.
+	overtakenWaitMs = 1000
+	// earlyWindow is how far a placement may be ahead of its chunk's sequence. The feed drops a placement that is
+	// further ahead, and gets its colour from an image.
+	earlyWindow = 4096
 	// observedTilesMax is how many tiles of one frame the feed lists for observers, if images have changed them. Beyond
 	// that, it lists none and reports a loss.
 	observedTilesMax = 65_536
@@ -26,8 +33,12 @@ const (
 // Feed holds the node's copy of the board, and encodes its changes as frames. It is the core of the feed actor.
 //
 // Regions send PlacementsPublished. At the next Tick, Feed applies the placements and gives one frame to all
-// subscribers. A lost message leaves a gap in a chunk's sequence numbers. Feed drops the placements after a gap, and
-// asks the region for the block's images.
+// subscribers.
+//
+// A block that moves has two senders for a moment, so the new region's images and placements can overtake the old
+// region's last placements. Feed puts the placements back in order. A gap in a chunk's sequence numbers may also mean a
+// lost message, so Feed asks the region for the block's images. It uses an image only if the placements do not come,
+// because an image has no users, and hides overwritten placements.
 type Feed struct {
 	epoch       uint64 // identifies the board
 	incarnation uint64 // identifies this process
@@ -50,7 +61,7 @@ type Feed struct {
 	sections []wire.Section // scratch space for repairs
 
 	watched bool               // Watch was called, so the feed records placements in the field placed
-	placed  []board.PlacedTile // placements since the newest frame, for TellObservers
+	placed  []board.PlacedTile // the placements of the frame that is being made, for TellObservers
 	lost    bool               // the field placed lacks some placements
 
 	out []Effect // the effects of the current call
@@ -93,9 +104,9 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 	case PlacementsPublished:
 		f.placementsPublished(wallMs, m)
 	case BlockImages:
-		f.blockImages(m)
+		f.blockImages(wallMs, m)
 	case Tick:
-		f.onTick(wallMs)
+		f.onTick(wallMs, m)
 	case SettingsChanged:
 		if m.Rules.Version() > max(f.rules.Version(), f.nextRules.Version()) {
 			f.nextRules = m.Rules
@@ -145,38 +156,27 @@ func (f *Feed) markDirty(c *chunkCopy) {
 
 // placementsPublished keeps placements for the next frame. If some are missing, it asks for the block's images.
 func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
-	for i := range m.Tiles {
-		t := &m.Tiles[i]
+	for _, t := range m.Tiles {
 		c := f.ensureChunk(t.Chunk)
-		switch {
-		case t.Sequence <= c.received: // a duplicate
-		case t.Sequence == c.received+1:
-			c.received++
-			c.waiting = append(c.waiting, wire.Tile{Index: t.Tile, Colour: t.Colour})
+		c.addPlacement(t)
+		if c.received > c.sequence {
 			f.markDirty(c)
-			if f.watched {
-				at := t.Chunk.Point(int(t.Tile))
-				f.placed = append(f.placed, board.PlacedTile{At: at, Colour: t.Colour, Kind: t.Kind, User: t.User})
-			}
-		default: // a gap: an earlier placement is missing
+		}
+		if t.Sequence > c.received { // a gap: an earlier placement is missing
 			c.highestSeen = max(c.highestSeen, t.Sequence)
 			f.requestImages(wallMs, m.Block)
 		}
 	}
 }
 
-// blockImages keeps each image that is newer than the feed's chunk. The image replaces the chunk in the next frame.
-func (f *Feed) blockImages(m BlockImages) {
+// blockImages keeps each image that is newer than the feed's chunk.
+func (f *Feed) blockImages(wallMs int64, m BlockImages) {
 	for _, image := range m.Chunks {
 		c := f.ensureChunk(image.Chunk)
-		if image.Sequence <= c.received {
-			continue
+		if image.Sequence > c.received {
+			c.addImage(wallMs, image)
+			f.markDirty(c)
 		}
-		f.recordImageChanges(c, image.Tiles)
-		c.replacement, c.replacementSequence = image.Tiles, image.Sequence
-		c.received = image.Sequence
-		c.waiting = c.waiting[:0] // the image includes these placements
-		f.markDirty(c)
 	}
 	if !f.hasGap(m.Block) {
 		delete(f.gaps, m.Block)
@@ -184,31 +184,47 @@ func (f *Feed) blockImages(m BlockImages) {
 }
 
 // onTick does the feed's periodic work, and makes a frame if a chunk has changed.
-func (f *Feed) onTick(wallMs int64) {
+func (f *Feed) onTick(wallMs int64, m Tick) {
 	f.ring.trim(wallMs)
 	f.retryGaps(wallMs)
 	if f.nextRules != nil {
 		f.applySettings()
 	}
-	if len(f.dirty) > 0 {
-		f.makeFrame(wallMs)
+	if due := f.takeDue(wallMs, m.Live); len(due) > 0 {
+		for _, c := range due {
+			f.recordChanges(c)
+		}
+		f.makeFrame(wallMs, due)
 		f.tellObservers()
 	}
 }
 
-// makeFrame applies the waiting changes, and sends them to the subscribers as one frame.
-func (f *Feed) makeFrame(wallMs int64) {
-	slices.SortFunc(f.dirty, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
-	sections := make([]wire.Section, 0, len(f.dirty))
-	versions := make([]ChunkVersion, 0, len(f.dirty))
-	for _, c := range f.dirty {
+// takeDue removes the chunks for the next frame from f.dirty, and returns them. While the node is live, it leaves each
+// chunk whose image still waits for placements.
+func (f *Feed) takeDue(wallMs int64, live bool) (due []*chunkCopy) {
+	f.dirty = slices.DeleteFunc(f.dirty, func(c *chunkCopy) bool {
+		if live && c.replacement != nil && !partition.Elapsed(wallMs, c.overtakenAtMs, overtakenWaitMs) {
+			return false
+		}
+		c.isDirty = false
+		due = append(due, c)
+		return true
+	})
+	return due
+}
+
+// makeFrame applies the waiting changes of the chunks, and sends them to the subscribers as one frame.
+func (f *Feed) makeFrame(wallMs int64, chunks []*chunkCopy) {
+	slices.SortFunc(chunks, func(a, b *chunkCopy) int { return cmp.Compare(a.id, b.id) })
+	sections := make([]wire.Section, 0, len(chunks))
+	versions := make([]ChunkVersion, 0, len(chunks))
+	for _, c := range chunks {
 		oldSequence, oldHash := c.sequence, c.hash
 		section := c.apply()
 		if oldSequence == 0 && f.restarted {
 			// Clients may have this chunk from the earlier Feed. Only an image is right whatever sequence they hold.
 			section = c.imageSection()
 		}
-		c.isDirty = false
 		if !f.rules.Settings().HasChunk(c.id) {
 			continue // the board has shrunk; clients get this chunk if the board grows again
 		}
@@ -220,7 +236,6 @@ func (f *Feed) makeFrame(wallMs int64) {
 		version := ChunkVersion{Chunk: c.id, Before: oldSequence, Sequence: c.sequence, TilesHash: c.hash}
 		versions = append(versions, version)
 	}
-	f.dirty = f.dirty[:0]
 	if len(sections) == 0 {
 		return
 	}
@@ -237,19 +252,37 @@ func (f *Feed) makeFrame(wallMs int64) {
 // which imitates Reddit's API of 2017, needs each placement's user, and frames have no users.
 func (f *Feed) Watch() { f.watched = true }
 
-// recordImageChanges adds the tiles that an image changes to f.placed. It sets f.lost instead if there are too many, as
-// when the board loads. So does a restarted feed that has nothing of the chunk yet, because it does not know which
-// tiles were reported before the restart.
-func (f *Feed) recordImageChanges(c *chunkCopy, image *board.Tiles) {
-	switch {
-	case !f.watched || f.lost:
+// recordChanges adds to f.placed what the next frame changes in a chunk. Of lost placements, only the colours in the
+// chunk's image are known.
+func (f *Feed) recordChanges(c *chunkCopy) {
+	if !f.watched {
 		return
-	case f.restarted && c.received == 0:
+	}
+	inImage, after := c.ready()
+	if c.replacement != nil {
+		f.recordPlacements(inImage)
+		f.recordImageChanges(c, inImage)
+	}
+	f.recordPlacements(after)
+}
+
+func (f *Feed) recordPlacements(placements []region.PublishedTile) {
+	for _, t := range placements {
+		at := t.Chunk.Point(int(t.Tile))
+		f.placed = append(f.placed, board.PlacedTile{At: at, Colour: t.Colour, Kind: t.Kind, User: t.User})
+	}
+}
+
+// recordImageChanges adds the tiles that a chunk's image changes to f.placed, apart from those that the known
+// placements explain. It sets f.lost instead if there are too many, as when the board loads. So does a restarted feed
+// that has nothing of the chunk yet, because it does not know which tiles were reported before the restart.
+func (f *Feed) recordImageChanges(c *chunkCopy, known []region.PublishedTile) {
+	if f.lost || f.restarted && c.sequence == 0 {
 		f.lost = true
 		return
 	}
-	before := c.latestTiles()
-	for i, colour := range image {
+	before := paint(c.tiles, known)
+	for i, colour := range c.replacement {
 		if colour != before[i] {
 			f.placed = append(f.placed, board.PlacedTile{At: c.id.Point(i), Colour: colour})
 		}

@@ -3,8 +3,10 @@ package feed
 // This file keeps one chunk of the feed's copy of the board, and turns the chunk's changes into a section of a frame.
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )
@@ -22,12 +24,78 @@ type chunkCopy struct {
 	width    board.Width // bits per colour in packed
 
 	// What has arrived since the newest frame.
-	received            uint64       // the sequence that the chunk will have after the next frame
-	highestSeen         uint64       // the highest sequence of a placement that was dropped because of a gap
-	replacement         *board.Tiles // an image that replaces tiles in the next frame, or nil
+	received    uint64                 // the sequence up to which waiting and replacement leave no gap
+	highestSeen uint64                 // the highest sequence of a placement that came after a gap
+	waiting     []region.PublishedTile // placements after sequence, in order; some may be missing
+	isDirty     bool                   // the chunk is in Feed.dirty
+
+	// An image with placements that waiting lacks.
+	replacement         *board.Tiles // nil if there is none
 	replacementSequence uint64       // the sequence of replacement
-	waiting             []wire.Tile  // placements for the next frame, which come after any replacement
-	isDirty             bool         // the chunk is in Feed.dirty
+	overtakenAtMs       int64        // since when the chunk has had a replacement
+}
+
+// addPlacement keeps a placement, unless it is a duplicate or too far ahead.
+func (c *chunkCopy) addPlacement(t region.PublishedTile) {
+	if t.Sequence <= c.sequence || t.Sequence > c.received+earlyWindow {
+		return
+	}
+	if i, found := c.search(t.Sequence); !found {
+		c.waiting = slices.Insert(c.waiting, i, t)
+		c.advance()
+	}
+}
+
+// addImage keeps an image whose sequence is above c.received.
+func (c *chunkCopy) addImage(wallMs int64, image region.ChunkImage) {
+	if c.replacement == nil { // a further image must not prolong the wait
+		c.overtakenAtMs = wallMs
+	}
+	c.replacement, c.replacementSequence = image.Tiles, image.Sequence
+	c.received = image.Sequence
+	c.advance()
+}
+
+// advance raises c.received to the next gap. It drops the replacement once all of its placements have arrived.
+func (c *chunkCopy) advance() {
+	i := c.countUpTo(c.received)
+	for ; i < len(c.waiting) && c.waiting[i].Sequence == c.received+1; i++ {
+		c.received++
+	}
+	if uint64(i) == c.received-c.sequence {
+		c.replacement, c.replacementSequence = nil, 0
+	}
+}
+
+// search returns the position of a sequence in c.waiting, and whether that placement is there.
+func (c *chunkCopy) search(sequence uint64) (int, bool) {
+	return slices.BinarySearchFunc(c.waiting, sequence, func(t region.PublishedTile, sequence uint64) int {
+		return cmp.Compare(t.Sequence, sequence)
+	})
+}
+
+// countUpTo returns how many waiting placements have at most the given sequence.
+func (c *chunkCopy) countUpTo(sequence uint64) int {
+	count, _ := c.search(sequence + 1)
+	return count
+}
+
+// ready returns the waiting placements up to c.received: those that the replacement includes, and those after it.
+func (c *chunkCopy) ready() (inImage, after []region.PublishedTile) {
+	split := c.countUpTo(c.replacementSequence)
+	return c.waiting[:split], c.waiting[split:c.countUpTo(c.received)]
+}
+
+// takeReady removes the waiting placements up to c.received, and returns those after any replacement.
+func (c *chunkCopy) takeReady() []wire.Tile {
+	inImage, after := c.ready()
+	tiles := make([]wire.Tile, len(after))
+	for i, t := range after {
+		tiles[i] = wire.Tile{Index: t.Tile, Colour: t.Colour}
+	}
+	early := c.waiting[len(inImage)+len(after):]
+	c.waiting = append([]region.PublishedTile(nil), early...) // a quiet chunk keeps no buffer
+	return tiles
 }
 
 // Sizes that decide the form of a section.
@@ -45,11 +113,10 @@ const (
 // apply applies the waiting changes, and returns them as a section. It picks the form that is probably smallest: a run,
 // a patch or an image.
 func (c *chunkCopy) apply() wire.Section {
+	tiles := c.takeReady()
 	if c.replacement != nil {
-		return c.applyReplacement()
+		return c.applyReplacement(tiles)
 	}
-	tiles := slices.Clone(c.waiting) // subscribers still read the section after c.waiting is reused
-	c.waiting = c.waiting[:0]
 	c.applyTiles(tiles)
 	section := wire.Section{Chunk: c.id, Kind: wire.SectionRun, Tiles: tiles, Width: widthOf(tiles)}
 	if last := lastPlacementPerTile(tiles); len(last)+patchOverheadTiles < len(tiles) {
@@ -65,16 +132,14 @@ func (c *chunkCopy) apply() wire.Section {
 
 // applyReplacement applies the replacement and the placements after it. It prefers a patch to an image. A node that has
 // missed a few seconds replaces hundreds of chunks at once, and so many images would fill every socket.
-func (c *chunkCopy) applyReplacement() wire.Section {
+func (c *chunkCopy) applyReplacement(after []wire.Tile) wire.Section {
 	oldTiles, oldSequence := c.tiles, c.sequence
 	c.tiles = *c.replacement
 	c.hash = c.tiles.Hash(c.id)
 	c.sequence = c.replacementSequence
 	c.recent = c.recent[:0]
-	c.replacement = nil
-	c.packed = nil
-	c.applyTiles(c.waiting)
-	c.waiting = c.waiting[:0]
+	c.replacement, c.replacementSequence = nil, 0
+	c.applyTiles(after)
 
 	placements := c.sequence - oldSequence
 	if placements <= sectionTilesMax {
@@ -143,14 +208,16 @@ func (c *chunkCopy) pack() {
 	c.packed = c.tiles.AppendImage(make([]byte, 0, c.width.ImageBytes()), c.width)
 }
 
-// latestTiles returns the chunk's tiles, including those that wait for the next frame.
+// latestTiles returns the chunk's tiles as of c.received.
 func (c *chunkCopy) latestTiles() board.Tiles {
-	tiles := c.tiles
-	if c.replacement != nil {
-		tiles = *c.replacement
-	}
-	for _, t := range c.waiting {
-		tiles[t.Index] = t.Colour
+	_, after := c.ready()
+	return paint(*cmp.Or(c.replacement, &c.tiles), after)
+}
+
+// paint returns the tiles as they are after the placements.
+func paint(tiles board.Tiles, placements []region.PublishedTile) board.Tiles {
+	for _, t := range placements {
+		tiles[t.Tile] = t.Colour
 	}
 	return tiles
 }

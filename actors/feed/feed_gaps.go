@@ -68,7 +68,7 @@ func (f *Feed) retryGaps(wallMs int64) {
 	}
 }
 
-// hasGap reports whether the feed has dropped a placement of the block because of a gap, and still lacks it.
+// hasGap reports whether the feed has seen a placement of the block, and still lacks an earlier placement.
 func (f *Feed) hasGap(b board.BlockID) bool {
 	for _, id := range b.Chunks() {
 		if c := f.chunks[id]; c != nil && c.highestSeen > c.received {

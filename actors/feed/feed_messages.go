@@ -32,7 +32,10 @@ type BlocksCounted struct{ Blocks []BlockCount }
 type CountBlocks struct{ Reply func([]BlockCount) }
 
 // Tick asks for the next frame. From: the feed's shell.
-type Tick struct{}
+type Tick struct {
+	// Live says that the node shows its board. Otherwise it is loading or catching up, and no image waits.
+	Live bool
+}
 
 // GetRepair asks for sections that bring chunks up to the newest frame. From: a subscriber. Answer: RepairReply.
 type GetRepair struct {

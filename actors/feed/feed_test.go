@@ -17,7 +17,7 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	if e := f.publish(chunk0, 3, tile(6, 1)); coretest.One[RequestImages](t, e).Block != 0 {
 		t.Fatal("asked for another block")
 	}
-	coretest.None[RequestImages](t, f.publish(chunk0, 4, tile(7, 1))) // asked already
+	coretest.None[RequestImages](t, f.publish(chunk0, 5, tile(5, 15))) // asked already
 	f.publish(chunk1, 1, tile(8, 2))
 	sections := f.tick()
 	if len(sections) != 2 || len(sections[0].Tiles) != 1 || sections[1].Chunk != chunk1 {
@@ -29,8 +29,7 @@ func TestFeedHoldsBackAGap(t *testing.T) {
 	f.nowMs += imagesRetryMs
 	coretest.One[RequestImages](t, f.send(Tick{})) // the image was older than the gap
 	f.image(chunk0, 4, tile(5, 1), tile(9, 1), tile(6, 1), tile(7, 1))
-	f.publish(chunk0, 5, tile(5, 15))
-	sections = f.tick()
+	sections = f.tick() // the feed has kept placement 5
 	want := wire.Section{Kind: wire.SectionPatch, Width: board.Width4, Advance: 2}
 	want.Tiles = []wire.Tile{tile(5, 15), tile(7, 1)}
 	if len(sections) != 1 || !sameSection(sections[0], want) {
