@@ -158,6 +158,7 @@ func (s *System) Stop(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+	s.router.PublishToPeers() // no timer will send the last placements
 	s.stop()
 	s.timers.Wait()
 	s.Member.AwaitJoin() // s.stop has cancelled the background work of Member.Join; wait until that work has ended
