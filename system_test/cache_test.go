@@ -12,7 +12,6 @@ import (
 	"io"
 	"math"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -373,7 +372,7 @@ func (c *cache) testSessions() {
 func (c *cache) testSessions2017() {
 	t := c.t
 	page := c.get("/r/place")
-	found := regexp.MustCompile(`"place_websocket_url": "([^"]+)"`).FindSubmatch(page.body)
+	found := socketURL2017.FindSubmatch(page.body)
 	if found == nil {
 		t.Fatalf("status %d, no address of a websocket in %.500s", page.status, page.body)
 	}

@@ -169,14 +169,23 @@ func (c *testCluster) journals() *journals {
 	return journalsOf(c.t, st)
 }
 
-// TestClusterInAStorm kills, pauses and drains nodes and changes the region size, while users place through three nodes. Every user must
-// be able to continue each time (I1 to I6, I9).
+// TestClusterInAStorm splits, merges, moves and resizes regions, and kills, pauses and drains nodes, while users place
+// through three nodes. Every user must be able to continue each time (I1 to I6, I9).
 func TestClusterInAStorm(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, setup{flags: defaultFlags})
 	first, second, third := c.nodes[0], c.nodes[1], c.nodes[2]
 	s := startStormOn(t, c.nodes, workload{users: 24, mirrors: 6, area: board.Rect{Width: 300, Height: 250}, colours: 16, attack: 0.1})
 	s.awaitEveryone()
+
+	listener, operator := listen2017(t, first), newSteering(c, s)
+	others := []*listener2017{listen2017(t, second), listen2017(t, third)} // the faults below disconnect these
+	began := time.Now()
+	operator.changeAtRandom(20)
+	operator.moveHotSpotTo(third)
+	operator.awaitMovedRegions(third)
+	s.checkHeard(began, append(others, listener)...)
+	s.checkStayedConnected()
 
 	var outages []time.Duration
 	for range clusterKills {
@@ -185,8 +194,10 @@ func TestClusterInAStorm(t *testing.T) {
 		s.awaitUsersNotOn(third)
 		outages = append(outages, time.Since(begin).Round(time.Millisecond))
 		c.awaitMembers(first, 2)
+		operator.awaitMovedRegions(third)
 		third.start()
 		c.awaitMembers(first, 3)
+		operator.awaitMovedRegions(third)
 		s.awaitEveryone()
 	}
 	slices.Sort(outages)
@@ -210,6 +221,7 @@ func TestClusterInAStorm(t *testing.T) {
 		eventually(t, waitTimeout, "every node to get the region size", func() bool { return n.status().SettingsVersion == version })
 	}
 	c.checkReports()
+	began = time.Now()
 	third.ctl(nil, "cluster", "drain")
 	if code := third.awaitExit(stopTimeout); code != 0 {
 		t.Errorf("a drained node ended with code %d", code)
@@ -221,6 +233,7 @@ func TestClusterInAStorm(t *testing.T) {
 	third.start()
 	c.awaitMembers(first, 3)
 	s.awaitEveryone()
+	s.checkHeard(began, listener)
 	s.finishOn(c)
 }
 

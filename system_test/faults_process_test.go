@@ -26,6 +26,7 @@ var processScenarios = []scenario{
 	{name: "two operators", run: twoOperators},
 	{name: "wrong clocks", run: wrongClocks},
 	{name: "region sizes", run: regionSizes},
+	{name: "regions change", run: regionsChange},
 	{name: "long storm", run: longStorm},
 }
 
