@@ -202,6 +202,7 @@ func (c *Cluster) Resume(number int) error {
 }
 
 // change calls act if a node is in one of the states in from, and then gives the node its new state.
+// A node that has that state already is no error, because a person may press a button twice.
 func (c *Cluster) change(number int, from []State, to State, act func(*member) error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -210,6 +211,9 @@ func (c *Cluster) change(number int, from []State, to State, act func(*member) e
 		return fmt.Errorf("there is no node %d", number)
 	}
 	m := c.members[i]
+	if m.State == to {
+		return nil
+	}
 	if !slices.Contains(from, m.State) {
 		return fmt.Errorf("node %d is %s", number, m.State)
 	}

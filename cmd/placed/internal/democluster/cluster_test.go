@@ -76,8 +76,13 @@ func TestImpatientClicks(t *testing.T) {
 		t.Fatalf("the tenth node did not start: %v", err)
 	}
 	eventually(t, "a short list", func() bool { return len(c.Nodes()) == endedListedMax+1 })
-	wantError(t, c.Resume(10), "node 10 is running")
 	wantError(t, c.Kill(11), "there is no node 11")
+	for range 2 {
+		if err := c.Kill(10); err != nil {
+			t.Errorf("a double click on Kill: %v", err)
+		}
+	}
+	wantError(t, c.Resume(10), "node 10 is killed")
 
 	c.Close()
 	_, err = c.Add()
