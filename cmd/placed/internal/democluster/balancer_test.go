@@ -7,7 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"strings"
+	"regexp"
 	"testing"
 )
 
@@ -65,14 +65,17 @@ func TestBalancerClosesConnections(t *testing.T) {
 	}
 }
 
-// TestBalancerWithoutNodes: a person gets a sentence, and a program gets JSON.
+// TestBalancerWithoutNodes: a person gets a page that fits a phone and reloads, and a program gets JSON.
 func TestBalancerWithoutNodes(t *testing.T) {
-	for accept, want := range map[string]string{"text/html": "No node of the demo is running.", "*/*": "{"} {
+	for accept, want := range map[string]string{
+		"text/html": `(?s)width=device-width.*tries again by itself.*No node of the demo is running`,
+		"*/*":       `^{.*"code":"no_node"`,
+	} {
 		request, response := httptest.NewRequest("GET", "/", nil), httptest.NewRecorder()
 		request.Header.Set("Accept", accept)
 		request.Header.Set("Sec-Fetch-Mode", "navigate")
 		newBalancer().servePlayers(response, request)
-		if response.Code != http.StatusServiceUnavailable || !strings.HasPrefix(response.Body.String(), want) {
+		if response.Code != http.StatusServiceUnavailable || !regexp.MustCompile(want).Match(response.Body.Bytes()) {
 			t.Errorf("%s: got %d %s", accept, response.Code, response.Body)
 		}
 	}

@@ -5,10 +5,14 @@ import (
 	"crypto/subtle"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
+	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"
@@ -145,11 +149,15 @@ func (o *Operators) postAction(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// refuse answers with a problem, as a node does. A browser gets plain text, which it reloads every two seconds.
+// pages writes a node's page for a problem, which fits a phone and speaks its language. Nobody reads its metrics.
+var pages = problem.NewWriter(slog.New(slog.DiscardHandler), &counters.Set{Registry: prometheus.NewRegistry()})
+
+// refuse answers with a problem, as a node does.
 func refuse(w http.ResponseWriter, r *http.Request, p *problem.Problem) {
 	if problem.Navigates(r) {
-		w.Header().Set("Refresh", "2")
-		http.Error(w, p.Error(), p.Status)
+		shown := *p
+		shown.Code = problem.Refused // the page shows no code, and the writer takes only those of nodes
+		pages.Write(w, r, &shown)
 		return
 	}
 	w.Header().Set("Content-Type", "application/problem+json")
