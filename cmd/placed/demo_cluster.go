@@ -114,6 +114,9 @@ func (d *clusterDemo) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the simulated players: %w", err)
 	}
+	if err := demo.LayOut(ctx, admin, *d.Nodes); err != nil {
+		return fmt.Errorf("lay out the demo's regions: %w", err)
+	}
 	d.announce(admin, operators.LinkPath())
 
 	var running sync.WaitGroup
@@ -158,7 +161,7 @@ func (d *clusterDemo) announce(admin *client.Admin, linkPath string) {
 		terminal.FormatCount(*d.Nodes, "node"), d.store.perSecond)
 	fmt.Fprintln(out, d.store.description)
 	fmt.Fprintf(out, "  operator  %s%s\n", admin.URL, linkPath)
-	fmt.Fprintln(out, "            Open this link first. Kill a node there, and watch its regions move.")
+	fmt.Fprintln(out, "            Open this link first. Split the hot spot there, or kill a node, and watch the regions move.")
 	fmt.Fprintf(out, "  player    %s\n", d.playerLink())
 	fmt.Fprintf(out, "  status    %s\n", d.ctlCommandLine(admin.URL, "cluster status"))
 	fmt.Fprintln(out, "Ctrl-C stops the demo and deletes its board.")

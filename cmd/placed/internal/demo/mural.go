@@ -18,6 +18,9 @@ import (
 // MuralSize is the width and the height of a Crowd's board, in tiles.
 const MuralSize = 1000
 
+// HotSpot is where a Crowd paints half of its tiles, about equally many in each block.
+var HotSpot = board.Rect{X: 200, Y: 200, Width: 2 * board.BlockSize, Height: 2 * board.BlockSize}
+
 const (
 	// muralSeed makes every demo start with the same picture.
 	muralSeed = 1
@@ -29,8 +32,8 @@ const (
 	// An area of this size, in tiles, may get a banner along its top.
 	bannerAreaSideMin  = 70
 	bannerAreaWidthMax = 250
-	// worksAtOnce is how many plots the crowd repaints at the same time.
-	worksAtOnce = 16
+	// quietWorks is how many plots outside the hot spot the crowd repaints at the same time.
+	quietWorks = 24
 )
 
 // sunsetPNG is the picture in the middle of the mural. It has the default palette.
@@ -45,8 +48,15 @@ type Mural struct {
 	random *rand.Rand
 	artist *artist
 	plots  []*plot
-	begun  int                 // the index of the plot that the crowd has begun last
-	works  [worksAtOnce][]tile // the tiles that each repainted plot still lacks
+	hot    []*work // one for each block of HotSpot
+	quiet  []*work // for the rest of the board
+}
+
+// work repaints some plots in turn. No plot belongs to two works.
+type work struct {
+	plots   []*plot
+	begun   int    // the index of the plot that it has begun last
+	lacking []tile // of that plot
 }
 
 // plot is a rectangle of the mural with its artwork.
@@ -73,7 +83,33 @@ func NewMural() *Mural {
 			p.artwork = m.artist.invent(p.Width, p.Height)
 		}
 	}
+	m.shareOut()
 	return m
+}
+
+// shareOut gives each small plot to a work. The work of a hot block gets the plots that lie wholly in that block.
+func (m *Mural) shareOut() {
+	hot := map[board.BlockID]*work{}
+	for block := range HotSpot.Blocks() {
+		hot[block] = &work{}
+		m.hot = append(m.hot, hot[block])
+	}
+	for range quietWorks {
+		m.quiet = append(m.quiet, &work{})
+	}
+	turn := 0
+	for _, p := range m.plots {
+		if p.Width*p.Height > repaintedTilesMax {
+			continue
+		}
+		block := board.Point{X: p.X, Y: p.Y}.Block()
+		w := hot[block]
+		if w == nil || p.Intersect(block.Rect()) != p.Rect {
+			w = m.quiet[turn%quietWorks]
+			turn++
+		}
+		w.plots = append(w.plots, p)
+	}
 }
 
 // sunset returns the plot in the middle of the mural.
@@ -145,15 +181,17 @@ func (m *Mural) strokes(p *plot, before func(board.Point) board.Colour) []stroke
 func (m *Mural) next() tile {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	work := &m.works[m.random.IntN(worksAtOnce)]
-	for len(*work) == 0 {
-		m.begun = (m.begun + 1) % len(m.plots)
-		if p := m.plots[m.begun]; p.Width*p.Height <= repaintedTilesMax {
-			*work = m.repaint(p)
-		}
+	works := m.quiet
+	if m.random.IntN(2) == 0 {
+		works = m.hot
 	}
-	t := (*work)[0]
-	*work = (*work)[1:]
+	w := works[m.random.IntN(len(works))]
+	for len(w.lacking) == 0 {
+		w.begun = (w.begun + 1) % len(w.plots)
+		w.lacking = m.repaint(w.plots[w.begun])
+	}
+	t := w.lacking[0]
+	w.lacking = w.lacking[1:]
 	return t
 }
 

@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,12 +53,35 @@ func TestMural(t *testing.T) {
 	if len(early) < 40 {
 		t.Errorf("in three minutes, the crowd paints in only %d of 100 regions", len(early))
 	}
-	for _, work := range m.works {
-		for _, lacking := range work {
+	for _, work := range slices.Concat(m.hot, m.quiet) {
+		for _, lacking := range work.lacking {
 			picture.Set(lacking.at, lacking.colour)
 		}
 	}
 	wantPainted(t, picture, m)
+}
+
+// TestHotSpot: from the first minute on, each block of the hot spot is busy, so a split can spread its load.
+func TestHotSpot(t *testing.T) {
+	const perMinute = 333 * 60
+	m := NewMural()
+	for minute := range 10 {
+		tiles := map[board.BlockID]int{}
+		for range perMinute {
+			tiles[m.next().at.Block()]++
+		}
+		percentInAll := 0
+		for block := range HotSpot.Blocks() {
+			percent := 100 * tiles[block] / perMinute
+			if percent < 10 {
+				t.Errorf("in minute %d, the block at %v gets %d %% of the tiles", minute, block.Origin(), percent)
+			}
+			percentInAll += percent
+		}
+		if percentInAll < 45 || percentInAll > 55 {
+			t.Errorf("in minute %d, the hot spot gets %d %% of the tiles, want about half", minute, percentInAll)
+		}
+	}
 }
 
 // wantPainted fails unless a board shows the artworks of all plots, and at least half of each block has a colour.

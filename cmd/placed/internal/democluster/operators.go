@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client/web"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
 	"github.com/placed-board/placed/internal/counters"
@@ -46,6 +47,7 @@ type OperatorsConfig struct {
 type Report struct {
 	Store     string     `json:"store"` // "temporary" or "cassandra"
 	PlayerURL string     `json:"player_url"`
+	HotSpot   board.Rect `json:"hot_spot"`
 	NodesMax  int        `json:"nodes_max"`
 	Nodes     []Node     `json:"nodes"`
 	Tiles     demo.Tally `json:"tiles"`
@@ -109,7 +111,7 @@ func (o *Operators) forwardWithToken(w http.ResponseWriter, r *http.Request) {
 
 func (o *Operators) getReport(w http.ResponseWriter, _ *http.Request) {
 	report := Report{
-		Store: storeName, PlayerURL: o.config.PlayerURL,
+		Store: storeName, PlayerURL: o.config.PlayerURL, HotSpot: demo.HotSpot,
 		NodesMax: NodesMax, Nodes: o.cluster.Nodes(), Tiles: o.config.Tally(),
 	}
 	if o.cluster.config.Cassandra != nil {
