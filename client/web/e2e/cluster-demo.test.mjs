@@ -1,10 +1,13 @@
-// The operators' page of placed demo --nodes 3, while its nodes die and others join.
+// The operators' page of placed demo --nodes 3, while its regions move, its nodes die and others join.
 
 import assert from "node:assert/strict";
 import {
-  assertAccessible, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, text, until, waitLive, waitReady,
+  adminApi, assertAccessible, check, DESKTOP, ignoreFaults, open, PHONE, settings, shot, text, until, waitLive,
+  waitReady,
 } from "./harness.mjs";
-import { openMap, resize, SMALL_DESKTOP, waitMatch, waitOwners, waitState } from "./operators.mjs";
+import {
+  DEMO_REGIONS, openMap, otherNode, resize, SMALL_DESKTOP, waitMatch, waitOwners, waitState,
+} from "./operators.mjs";
 
 let page;
 
@@ -37,13 +40,40 @@ step("the players' link shows a single bar, which leads to the colours", async (
   }
 });
 
+step("the demo starts about even, and the page counts regions as ctl does", async () => {
+  await waitOwners(page, [1, 2, 3], DEMO_REGIONS.atStart);
+  const shown = (await page.locator("#nodes .regions").allInnerTexts()).map((share) => parseInt(share));
+  assert.ok(Math.max(...shown) - Math.min(...shown) <= 4, `the nodes have ${shown.join()} regions`);
+  const reported = (await adminApi("cluster", "GET")).members.map(({ regions }) => regions);
+  assert.deepEqual(shown.sort((a, b) => a - b), reported.sort((a, b) => a - b));
+  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), "the page scrolls");
+});
+
+step("the plan splits the hot spot, and an operator moves a part and gives it back", async () => {
+  await page.click("#hot-spot");
+  await waitMatch(page, "#details", /200×200 tiles/);
+  await waitMatch(page, "#advice", /take the busiest node/);
+  await shot(page, "cluster-hot-spot");
+  await page.click("#balance");
+  assert.match(await text(page, "#question"), /Split the region at \(200, 200\)/);
+  await shot(page, "cluster-balance");
+  await page.click("#confirm");
+  await waitOwners(page, [1, 2, 3], DEMO_REGIONS.afterSplit);
+  const number = await otherNode(page);
+  await page.click(`#move-to-${number}`);
+  await waitMatch(page, "#details", new RegExp(`An operator has moved it to node ${number}`));
+  await shot(page, "cluster-moved");
+  await page.click("#undo-move");
+  await waitMatch(page, "#details", /It runs on node/);
+});
+
 step("the regions of a killed node move to the others", async () => {
-  await waitOwners(page, [1, 2, 3], 100);
   assert.match(await text(page, "#store"), /temporary store/);
   await waitPlacing();
-  await page.click("#node-2 .kill");
+  await page.dblclick("#node-2 .kill");
   await waitOwners(page, [1, 3], 100);
   await waitMatch(page, "#log", /Node 2 was killed.*moved from node 2 to node/s);
+  assert.equal(await page.locator("#failure").count(), 0);
   await shot(page, "cluster-killed");
 });
 
@@ -65,7 +95,10 @@ step("a node is drained, and the regions are resized", async () => {
   await page.click("#drain-confirm");
   await waitState(page, 3, "stopped");
   await waitOwners(page, [1, 4], 100);
+  await page.click("#move-to-1"); // so that the resize has something to undo
+  await waitMatch(page, "#details", /moved it to node 1/);
   await resize(page, 200);
+  await page.click("#confirm");
   await waitOwners(page, [1, 4], 25);
   await waitPlacing();
   await shot(page, "cluster-resized");
@@ -77,7 +110,7 @@ step("the page loads without any node, and adds one", async () => {
     await waitState(page, number, "killed");
   }
   await waitMatch(page, "#outage", /No node is running/);
-  assert.equal(await text(page, "#advice"), "");
+  assert.ok(await page.isHidden("#advice"));
   await shot(page, "cluster-dead");
   await page.reload();
   await waitMatch(page, "#outage", /No node is running/);

@@ -4,6 +4,9 @@ import { open, suite, text, until } from "./harness.mjs";
 
 const { PLACED_ADMIN_URL, PLACED_ADMIN_TOKEN, TEST_DEMO_KEY } = process.env;
 
+/** How many regions the demo starts with, and how many it has once its hot spot is split. */
+export const DEMO_REGIONS = { atStart: 97, afterSplit: 100 };
+
 /** The size of the README's picture. */
 export const SMALL_DESKTOP = { viewport: { width: 1000, height: 640 } };
 
@@ -28,6 +31,11 @@ export function waitOwners(page, numbers, total) {
     const owners = [...document.querySelectorAll("#nodes li")].filter(count);
     return owners.map((row) => row.id).join() === ids && owners.reduce((sum, row) => sum + count(row), 0) === total;
   }, [numbers.map((number) => `node-${number}`).join(), total], { polling: 200 });
+}
+
+/** Returns the number of one of the demo's first nodes that does not run the selected region. */
+export async function otherNode(page) {
+  return /node 1\b/.test(await text(page, "#details")) ? 3 : 1;
 }
 
 export async function resize(page, size) {

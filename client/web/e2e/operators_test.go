@@ -4,7 +4,7 @@ package e2e
 
 import "testing"
 
-// TestOperatorsPage fails if an operator cannot watch, resize or drain the largest board in a browser.
+// TestOperatorsPage fails if an operator cannot watch, reshape or drain the largest board in a browser.
 func TestOperatorsPage(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, cooldown, "--width", "10000", "--height", "10000")

@@ -1,35 +1,20 @@
-// The logic of the operators' page: its nodes, its log, its grid and its graphs.
+// The logic of the operators' page: its nodes, its log and its graphs. operators-regions.test.ts has its map.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Changes } from "../src/operators/changes.ts";
-import { isLastOwner, MISSING_MS, Roster } from "../src/operators/nodes.ts";
-import { rectOf, regionAt, sizeChoices } from "../src/operators/regions.ts";
-import type { DemoNode } from "../src/operators/server.ts";
+import { isLastOwner, MISSING_MS, Roster, WAKING_MS } from "../src/operators/nodes.ts";
+import { Layout } from "../src/operators/regions.ts";
+import { send, type DemoNode } from "../src/operators/server.ts";
 import texts from "../src/operators/texts.json";
 import { answerMs, linesOf, mergeSamples, scaleFor, WINDOW_MS } from "../src/operators/traffic.ts";
 import { setLanguage } from "../src/page/base/i18n.ts";
-import type { ClusterReport, MapState, NodeReport } from "../src/protocol/api.gen.ts";
+import type { MapState, NodeReport } from "../src/protocol/api.gen.ts";
+import { boardOf, member } from "./operators-fixture.ts";
 
 setLanguage("en", texts.en);
 
-const member = (address: string, more: Partial<NodeReport> = {}) =>
-  ({ address, serving: true, heard: true, ready: true, ...more }) as NodeReport;
 const fault = (machine: string, kind: string) => ({ faults: [{ machine, kind, detail: "" }] });
-
-/** Returns a board with one row of regions. Each letter is the address of a region's owner, and "-" is nobody. */
-function boardOf(letters: string, cluster: Partial<ClusterReport> = {}): MapState {
-  const owners = letters.split("").map((letter) => letter.replace("-", ""));
-  const addresses = [...new Set(owners)];
-  return {
-    cluster: { node: "a", members: addresses.filter(Boolean).map((address) => member(address)), ...cluster },
-    regions: {
-      width: 100 * owners.length, height: 100, size: 100, advice: "idle",
-      addresses, owner: owners.map((address) => addresses.indexOf(address)),
-      per_second: [], wait_ms: [], refused_per_second: [],
-    },
-  };
-}
 
 /** Returns a function that shows the page a state, a second after the last one, and returns the log's new text. */
 function watch(): (state: MapState, processes?: DemoNode[]) => string {
@@ -37,7 +22,8 @@ function watch(): (state: MapState, processes?: DemoNode[]) => string {
   let nowMs = 0;
   return (state, processes) => {
     nowMs += 1000;
-    return changes.describe(roster.list(state, processes, nowMs), state.regions, nowMs).join(" ");
+    const nodes = roster.list(state, processes, nowMs);
+    return changes.describe(nodes, new Layout(state.regions), state.cluster.store_down === true, nowMs).join(" ");
   };
 }
 
@@ -104,11 +90,62 @@ test("a drain stops the board only if no other node can own regions", () => {
   }
 });
 
-test("the grid ends at the board's edges", () => {
-  const regions = { ...boardOf("aaaaaa").regions, width: 250, height: 101 };
-  assert.deepEqual(rectOf(regions, 5), { x: 200, y: 100, width: 50, height: 1 });
-  assert.deepEqual([regionAt(regions, -100, 100), regionAt(regions, 300, 0), regionAt(regions, 100, 900)], [3, 2, 4]);
-  assert.deepEqual(sizeChoices({ ...regions, size: 700 }), [100, 200, 300, 700]);
+test("the log records splits, merges and the operators' moves", () => {
+  const see = watch();
+  const members = [member("a"), member("b")];
+  const show = (picture: string) => see(boardOf(picture, { members }));
+  assert.equal(show("a<b ^^b"), "The board has 3 regions of different sizes.");
+  assert.equal(show("abb aab"), "1 region was split into 4. 1 region moved from node 1 to node 2.");
+  assert.equal(show("abb aBb"), "An operator moved 1 region to node 2.");
+  assert.equal(show("abb aBb"), "");
+  assert.equal(show("Abb aBb"), "An operator moved 1 region to node 1.", "it was there already");
+  assert.equal(show("abb aBb"), "The cluster chooses the node of 1 region again.");
+  assert.equal(show("ab< aBb"), "2 regions were merged into 1.");
+  const large = boardOf("a<b ^^^", { members });
+  const resized = { ...large, regions: { ...large.regions, size: 200 } };
+  assert.equal(see(resized), "The board has 2 regions of 200×200 tiles.");
+});
+
+test("an outage of the store comes first in the log, and explains why nodes are not ready", () => {
+  const members = [member("a", { ready: false }), member("b", { ready: false })];
+  const [down, unready] = [boardOf("ab", { members, store_down: true }), boardOf("ab", { members })];
+  const see = watch();
+  assert.equal(see(down), "The store went down. The board has 2 regions of 100×100 tiles.");
+  assert.equal(see(down), "");
+  assert.equal(see(boardOf("ab")), "The store is back.");
+  assert.equal(see(unready), "");
+  assert.equal(see(down), "The store went down.");
+  const states = (state: MapState) => new Roster().list(state, undefined, 0).map((node) => node.state);
+  assert.deepEqual([states(down), states(unready)], [["storeless", "storeless"], ["unready", "unready"]]);
+});
+
+test("a resumed node is catching up, and shows a fault only if that lasts", () => {
+  const roster = new Roster();
+  const cut = boardOf("a", fault("b", "cut"));
+  const look = (board: MapState, state: DemoNode["state"], nowMs: number) => {
+    const [node] = roster.list(board, [{ number: 2, address: "b", state }], nowMs);
+    return [node.state, node.faults.length];
+  };
+  assert.deepEqual(look(cut, "running", 0), ["excluded", 1], "it was never frozen");
+  look(cut, "frozen", 1000);
+  assert.deepEqual(look(cut, "running", 2000), ["waking", 0]);
+  assert.deepEqual(look(boardOf("ab"), "running", 3000), ["serving", 0]);
+  assert.deepEqual(look(cut, "running", 1000 + WAKING_MS), ["excluded", 1]);
+});
+
+test("a double click sends one action, and a conflict is explained", async (context) => {
+  let nowMs = 0;
+  Object.assign(globalThis, { location: { origin: "", pathname: "" } });
+  context.mock.method(performance, "now", () => nowMs);
+  const { mock } = context.mock.method(globalThis, "fetch", async () => new Response(null, { status: 204 }));
+  await Promise.all([send({ action: "kill", number: 1 }), send({ action: "kill", number: 1 })]);
+  await send({ action: "add" });
+  nowMs += 1000;
+  await send({ action: "add" });
+  await send({ action: "drain", node: "a" });
+  assert.deepEqual(mock.calls.map((call) => call.arguments[0]), ["/demo", "/demo", "/demo", "/actions"]);
+  mock.mockImplementation(async () => Response.json({ code: "conflict" }, { status: 409 }));
+  assert.match(await send({ action: "resize", size: 200 }), /settings have changed/);
 });
 
 test("a graph keeps its past when another node answers, and shows gaps", () => {

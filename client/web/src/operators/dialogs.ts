@@ -12,6 +12,24 @@ export async function act(action: MapAction | DemoAction): Promise<void> {
   if (failure === "") return;
   const close = h("button", { click: () => dialog.close() }, t("action.close"));
   const dialog = h("dialog", { id: "failure", "aria-label": failure }, h("p", {}, failure), close);
+  openOnce(dialog);
+}
+
+/** Shows what an action would do, and sends it if the operator presses the button with the label. */
+export function confirmAction(action: MapAction, title: string, label: string, ...effects: readonly Node[]): void {
+  const cancel = h("button", { id: "cancel", click: () => dialog.close() }, t("action.cancel"));
+  const confirm = h("button", { id: "confirm" }, label);
+  confirm.addEventListener("click", () => {
+    dialog.close();
+    void act(action);
+  });
+  const buttons = h("div", { class: "bar" }, cancel, confirm);
+  const dialog = h("dialog", { id: "question", "aria-label": title }, h("h2", {}, title), ...effects, buttons);
+  openOnce(dialog);
+}
+
+/** Opens a dialog, and removes it when it closes. */
+function openOnce(dialog: HTMLDialogElement): void {
   dialog.addEventListener("close", () => dialog.remove());
   document.body.append(dialog);
   dialog.showModal();
@@ -26,7 +44,7 @@ export class DrainDialog {
   private node: ClusterNode | undefined;
 
   constructor() {
-    const cancel = h("button", { id: "drain-cancel", click: () => this.element.close() }, t("drain.cancel"));
+    const cancel = h("button", { id: "drain-cancel", click: () => this.element.close() }, t("action.cancel"));
     const confirm = h("button", { id: "drain-confirm", class: "danger", click: () => this.drain() }, t("node.drain"));
     this.element.append(this.title, this.effect, this.ownNode, h("div", { class: "bar" }, cancel, confirm));
   }

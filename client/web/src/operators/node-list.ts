@@ -104,7 +104,8 @@ class Row {
     this.jobs.hidden = !node.runsJobs || down;
 
     const sessions = member?.heard && !down ? t("node.sessions", { n: member.sessions }) : "";
-    const facts = [sessions, node.address === NO_ADDRESS ? "" : node.address, member?.version];
+    const load = node.perSecond === undefined || down ? "" : t("node.load", { rate: Math.round(node.perSecond) });
+    const facts = [load, sessions, node.address === NO_ADDRESS ? "" : node.address, member?.version];
     setText(this.facts, facts.filter(Boolean).join(" · "));
     const isExplained = state === "killed" || state === "frozen";
     setText(this.faults, isExplained ? "" : node.faults.map(faultText).join("\n"));

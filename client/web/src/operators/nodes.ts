@@ -9,9 +9,15 @@ const COLOURS = ["#4db2ff", "#ffa229", "#3ddba4", "#f58ad0", "#f0e442", "#b39bff
 /** How long a node stays "missing". The cluster needs 3.5 s to say whether a member has died or has shut down. */
 export const MISSING_MS = 5000;
 
-/** A node is "passive" while it joins or drains, and "excluded" if a fault keeps it from owning regions. */
+/** How long a resumed node may take to find the others again. If it still has faults then, the page shows them. */
+export const WAKING_MS = 15_000;
+
+/**
+ * A node is "passive" while it joins or drains, and "excluded" if a fault keeps it from owning regions.
+ * It is "storeless" if it is not ready because the store is down for all.
+ */
 export type NodeState =
-  | "serving" | "edge" | "unready" | "passive" | "excluded" | "starting"
+  | "serving" | "edge" | "unready" | "storeless" | "passive" | "excluded" | "starting" | "waking"
   | "missing" | "silent" | "frozen" | "killed" | "stopped";
 
 export interface ClusterNode {
@@ -20,6 +26,8 @@ export interface ClusterNode {
   readonly address: string;
   readonly state: NodeState;
   readonly regions: number;
+  /** The placements a second in its regions. It is undefined if the node cannot own regions. */
+  readonly perSecond: number | undefined;
   readonly runsJobs: boolean;
   readonly faults: readonly Fault[];
   readonly member: NodeReport | undefined;
@@ -40,6 +48,8 @@ export class Roster {
   private readonly numbers = new Map<string, number>();
   /** When each address was last a member. */
   private readonly memberAtMs = new Map<string, number>();
+  /** When each address was last frozen. */
+  private readonly frozenAtMs = new Map<string, number>();
   /** By number, for the listed nodes. */
   private colours = new Map<number, string>();
 
@@ -52,13 +62,18 @@ export class Roster {
     return listed.map(({ number, address }) => {
       const process = processes?.find((p) => p.number === number);
       const ownerIndex = address === "" ? -1 : state?.regions.addresses.indexOf(address);
+      if (process?.state === "frozen") this.frozenAtMs.set(address, nowMs);
+      const isWaking = nowMs - (this.frozenAtMs.get(address) ?? -Infinity) < WAKING_MS;
+      let reported = this.stateOf(address, cluster);
+      if (isWaking && reported !== "serving") reported = "waking";
       return {
         number, address, process,
         colour: this.colours.get(number)!,
-        state: process !== undefined && process.state !== "running" ? process.state : this.stateOf(address, cluster),
+        state: process !== undefined && process.state !== "running" ? process.state : reported,
         regions: state?.regions.owner.filter((index) => index === ownerIndex).length ?? 0,
+        perSecond: state?.balance.nodes.find((node) => node.address === address)?.per_second,
         runsJobs: address === cluster.jobs_node,
-        faults: faultsOf(address, cluster),
+        faults: isWaking ? [] : faultsOf(address, cluster),
         member: cluster.members.find((m) => m.address === address),
       };
     });
@@ -94,7 +109,7 @@ export class Roster {
     if (member === undefined) return this.memberAtMs.has(address) ? "missing" : "starting";
     if (!member.heard) return "starting";
     if (!member.serving && !member.edge) return "passive";
-    if (!member.ready) return "unready";
+    if (!member.ready) return cluster.store_down ? "storeless" : "unready";
     return member.edge ? "edge" : "serving";
   }
 }

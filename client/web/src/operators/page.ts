@@ -4,12 +4,14 @@ import { h, setText } from "../page/base/dom.ts";
 import { spoken, t } from "../page/base/i18n.ts";
 import { dateLocale } from "../page/base/time.ts";
 import type { MapState } from "../protocol/api.gen.ts";
+import { BalancePanel } from "./balance-panel.ts";
 import { Changes } from "./changes.ts";
 import { DemoPanel } from "./demo-panel.ts";
 import { Graph } from "./graph.ts";
 import { MapPanel } from "./map-panel.ts";
 import { NodeList } from "./node-list.ts";
 import { Roster } from "./nodes.ts";
+import { Layout } from "./regions.ts";
 import { poll, POLL_TIMEOUT_MS, SLOW_TIMEOUT_MS, type Contact, type Demo } from "./server.ts";
 import { answerMs, mergeSamples, type Sample } from "./traffic.ts";
 
@@ -18,6 +20,7 @@ const LOG_LINES_MAX = 50;
 
 export class Page {
   private state: MapState | undefined;
+  private layout: Layout | undefined;
   private clockOffsetMs = 0; // the node's time minus this device's, to within a second
   private stateAtMs = 0;
   private contact: Contact = "connecting";
@@ -33,6 +36,7 @@ export class Page {
   private readonly log = h("div", { id: "log", class: "scrolls", role: "log", tabindex: 0 });
   private readonly mapPanel = new MapPanel(() => this.show());
   private readonly nodeList = new NodeList(() => this.show());
+  private readonly balancePanel = new BalancePanel();
   private readonly demoPanel: DemoPanel | undefined;
   private readonly graphs = [
     new Graph("accepted", (sample) => sample.accepted),
@@ -41,7 +45,8 @@ export class Page {
   ];
 
   constructor(isDemo: boolean) {
-    this.demoPanel = isDemo ? new DemoPanel() : undefined;
+    const { map } = this.mapPanel;
+    this.demoPanel = isDemo ? new DemoPanel((tile) => map.select({ anchor: tile, head: tile })) : undefined;
   }
 
   start(): void {
@@ -66,23 +71,26 @@ export class Page {
     const nodesTitle = h("div", { class: "bar" }, h("h2", {}, t("page.nodes")), demo?.store ?? "", demo?.add ?? "");
     const graphs = [...this.graphs.map((graph) => graph.element), h("small", {}, t("graph.period"))];
     const side = h("div", { id: "side" },
-      h("section", { id: "nodes-card", class: "card" }, nodesTitle, this.nodeList.element),
+      h("section", { id: "nodes-card", class: "card" }, nodesTitle, this.nodeList.element, this.balancePanel.element),
       h("section", { id: "log-card", class: "card" }, h("h2", {}, t("page.log")), this.log),
       h("section", { id: "graphs", class: "card from-node" }, ...graphs),
       demo?.counter ?? "",
     );
     document.body.append(
-      h("header", {}, title, this.about),
-      h("main", {}, this.outage, this.mapPanel.element, side),
+      this.outage,
+      h("header", {}, title, demo?.guide ?? this.about),
+      h("main", {}, this.mapPanel.element, side),
     );
   }
 
   private async readState(response: Response): Promise<void> {
     const nowMs = Date.now();
-    this.state = (await response.json()) as MapState;
+    const state = (await response.json()) as MapState;
+    this.layout = new Layout(state.regions);
+    this.state = state;
     this.stateAtMs = nowMs;
     this.clockOffsetMs = Date.parse(response.headers.get("Date") ?? "") - nowMs || 0;
-    this.samples = mergeSamples(this.samples, this.state.traffic ?? [], nowMs);
+    this.samples = mergeSamples(this.samples, state.traffic ?? [], nowMs);
   }
 
   private async readDemo(response: Response): Promise<void> {
@@ -90,14 +98,17 @@ export class Page {
   }
 
   private show(): void {
-    const { state, demo } = this;
+    const { state, layout, demo } = this;
     const nowMs = Date.now();
     const outage = this.outageText();
     const contact = outage === "" ? this.contact : "lost";
-    document.body.dataset["contact"] = this.status.dataset["state"] = contact;
-    setText(this.status, t(`contact.${contact}`));
+    const isStoreDown = state?.cluster.store_down === true;
+    const status = contact === "live" && isStoreDown ? "storeDown" : contact;
+    document.body.dataset["contact"] = this.status.dataset["state"] = status;
+    setText(this.status, t(`contact.${status}`));
     const age = state === undefined ? "" : t("outage.since", { time: this.timeText(this.stateAtMs) });
-    setText(this.outage, outage === "" ? "" : `${outage} ${age}`);
+    const storeOutage = status === "storeDown" ? t("outage.store") : "";
+    setText(this.outage, outage === "" ? storeOutage : `${outage} ${age}`);
     for (const graph of this.graphs) graph.show(this.samples, nowMs);
     if (this.demoPanel !== undefined) {
       if (demo === undefined) return; // the nodes' numbers are not known yet
@@ -106,11 +117,12 @@ export class Page {
 
     const nodes = this.roster.list(state, demo?.nodes, nowMs);
     this.nodeList.show(nodes, state?.cluster, contact === "live");
-    if (state === undefined) return;
-    const isCluster = demo !== undefined || nodes.filter(({ member }) => !member?.edge).length > 1;
+    if (state === undefined || layout === undefined) return;
+    const isCluster = nodes.filter(({ member }) => !member?.edge).length > 1;
     setText(this.about, isCluster ? t("page.about") : t("page.aboutOne"));
-    this.mapPanel.show({ regions: state.regions, nodes, spotlight: this.nodeList.spotlight }, contact === "live");
-    for (const sentence of this.changes.describe(nodes, state.regions, nowMs)) this.addToLog(sentence, nowMs);
+    this.mapPanel.show({ layout, nodes, spotlight: this.nodeList.spotlight }, status === "live");
+    this.balancePanel.show(status === "live" ? state.balance : undefined, nodes);
+    for (const sentence of this.changes.describe(nodes, layout, isStoreDown, nowMs)) this.addToLog(sentence, nowMs);
   }
 
   /** Returns why the page is out of date, or "" if it is not. */

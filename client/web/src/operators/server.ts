@@ -2,7 +2,7 @@
 
 import { abortAfter } from "../engine/timeout.ts";
 import { t } from "../page/base/i18n.ts";
-import type { MapAction } from "../protocol/api.gen.ts";
+import type { MapAction, Rect } from "../protocol/api.gen.ts";
 
 /** The time between two polls of a route. */
 const POLL_MS = 1000;
@@ -12,6 +12,8 @@ const DENIED_PAUSE_MS = 30_000;
 export const POLL_TIMEOUT_MS = 4000;
 /** An action that takes longer has an unknown outcome. The picture gets as long, because it may be large. */
 export const SLOW_TIMEOUT_MS = 10_000;
+/** The same action within this time is a double click, and is dropped. The page cannot show the first one sooner. */
+const REPEAT_MS = POLL_MS;
 
 /** One process of placed demo. Its address is "" while it starts. */
 export interface DemoNode {
@@ -24,6 +26,8 @@ export interface DemoNode {
 export interface Demo {
   readonly store: "temporary" | "cassandra";
   readonly player_url: string;
+  /** Where half of the simulated players paint. */
+  readonly hot_spot: Rect;
   readonly nodes_max: number;
   readonly nodes: readonly DemoNode[];
   readonly tiles: Readonly<{ accepted: number; lost: number; extra: number; waiting: number; current: boolean }>;
@@ -66,18 +70,24 @@ async function fetchOnce(route: string, timeoutMs: number, read: (r: Response) =
   }
 }
 
+let lastSent = { body: "", atMs: 0 };
+
 /** Sends an action. It returns "" for a success, and otherwise what to tell the operator. */
 export async function send(action: MapAction | DemoAction): Promise<string> {
-  const isForNode = action.action === "resize" || action.action === "drain";
+  const [body, atMs] = [JSON.stringify(action), performance.now()];
+  if (body === lastSent.body && atMs - lastSent.atMs < REPEAT_MS) return "";
+  lastSent = { body, atMs };
+  const isForDemo = action.action === "add" || "number" in action;
   try {
-    const response = await fetch(urlOf(isForNode ? "actions" : "demo"), {
+    const response = await fetch(urlOf(isForDemo ? "demo" : "actions"), {
       method: "POST",
       headers: { "Content-Type": "application/json", "Placed-Page": "1" },
-      body: JSON.stringify(action),
+      body,
       signal: abortAfter(SLOW_TIMEOUT_MS),
     });
     if (response.ok) return "";
-    const problem = (await response.json()) as { title?: string; detail?: string };
+    const problem = (await response.json()) as { code?: string; title?: string; detail?: string };
+    if (problem.code === "conflict") return t("action.conflict");
     return t("action.failed", { why: problem.detail || problem.title || response.status });
   } catch {
     return t("action.unknown");
