@@ -161,7 +161,7 @@ func (d *clusterDemo) announce(admin *client.Admin, linkPath string) {
 		terminal.FormatCount(*d.Nodes, "node"), d.store.perSecond)
 	fmt.Fprintln(out, d.store.description)
 	fmt.Fprintf(out, "  operator  %s%s\n", admin.URL, linkPath)
-	fmt.Fprintln(out, "            Open this link first. Split the hot spot there, or kill a node, and watch the regions move.")
+	fmt.Fprintln(out, "            Open this link first. Split the hot spot there, or kill a node.")
 	fmt.Fprintf(out, "  player    %s\n", d.playerLink())
 	fmt.Fprintf(out, "  status    %s\n", d.ctlCommandLine(admin.URL, "cluster status"))
 	fmt.Fprintln(out, "Ctrl-C stops the demo and deletes its board.")
