@@ -13,7 +13,8 @@ import { boardOf } from "./operators-fixture.ts";
 
 setLanguage("en", texts.en);
 
-const layoutOf = (picture: string, more: Partial<MapRegions> = {}) => new Layout({ ...boardOf(picture).regions, ...more });
+const layoutOf = (picture: string, more: Partial<MapRegions> = {}) =>
+  new Layout({ ...boardOf(picture).regions, ...more });
 const rect = (x: number, y: number, width = 1, height = 1) => ({ x, y, width, height });
 const nodes = new Roster().list(boardOf("ab"), undefined, 0);
 

@@ -5,7 +5,7 @@ import { t } from "../page/base/i18n.ts";
 import type { BalancePlan } from "../protocol/api.gen.ts";
 import { adviceFor, effectsOf, stepsOf } from "./balance.ts";
 import { confirmAction } from "./dialogs.ts";
-import type { ClusterNode } from "./nodes.ts";
+import { isDownWithRegions, type ClusterNode } from "./nodes.ts";
 
 export class BalancePanel {
   private readonly advice = h("small", { id: "advice" });
@@ -18,7 +18,8 @@ export class BalancePanel {
   show(plan: BalancePlan | undefined, nodes: readonly ClusterNode[]): void {
     this.plan = plan;
     this.nodes = nodes;
-    this.element.hidden = plan === undefined || plan.nodes.length < 2;
+    // A plan that still counts on a dead node is no advice.
+    this.element.hidden = plan === undefined || plan.nodes.length < 2 || nodes.some(isDownWithRegions);
     if (plan === undefined) return;
     const advice = adviceFor(plan);
     setText(this.advice, advice || t("balance.even"));

@@ -4,7 +4,7 @@ import { h, setText } from "../page/base/dom.ts";
 import { t } from "../page/base/i18n.ts";
 import { act, confirmAction } from "./dialogs.ts";
 import { RegionMap } from "./map.ts";
-import { isDown } from "./nodes.ts";
+import { isDownWithRegions } from "./nodes.ts";
 import type { Scene } from "./overlay.ts";
 import { RegionTools } from "./region-tools.ts";
 import { isMoved, type Layout } from "./regions.ts";
@@ -18,7 +18,8 @@ export class MapPanel {
   private readonly size = h("select", { id: "size" });
   private readonly resize = h("button", { id: "resize", disabled: true }, t("map.resize"));
   private readonly busiest = h("span");
-  private readonly loadLegend = h("span", { hidden: true });
+  private readonly loadLegend = h("span", { hidden: true }, h("i", { class: "ramp" }), this.busiest);
+  private readonly slowLegend = h("span", { hidden: true }, h("i", { class: "slow" }), t("map.slow"));
   private readonly movedLegend = h("span", { hidden: true }, h("i", { class: "moved" }), t("map.moved"));
   private readonly waiting = h("span", { id: "waiting-regions", hidden: true }, t("map.waiting"));
   private readonly tools = new RegionTools((sentence) => setText(this.objection, sentence));
@@ -42,14 +43,13 @@ export class MapPanel {
       redraw();
     });
     this.resize.addEventListener("click", () => this.onResize());
-    this.loadLegend.append(h("i", { class: "ramp" }), this.busiest, h("i", { class: "slow" }), t("map.slow"));
     const sizing = h("div", { class: "bar" }, h("label", { for: "size" }, t("map.size")), this.size, this.resize);
     this.element = h("section", { id: "map-panel" },
       h("div", { class: "bar" }, modes, this.zoom, sizing),
       h("div", { id: "stage", class: "from-node" }, this.map.element),
       this.tools.element,
       h("div", { id: "notes" }, this.objection, this.details, this.spokenDetails),
-      h("div", { id: "legend" }, this.loadLegend, this.movedLegend, this.waiting),
+      h("div", { id: "legend" }, this.loadLegend, this.slowLegend, this.movedLegend, this.waiting),
     );
   }
 
@@ -66,11 +66,11 @@ export class MapPanel {
     this.showSizes(layout);
     this.showSelection();
 
-    this.loadLegend.hidden = !this.byLoad.checked;
+    this.loadLegend.hidden = this.slowLegend.hidden = !this.byLoad.checked;
     setText(this.busiest, t("map.busiest", { rate: Math.max(...layout.regions.map(({ perSecond }) => perSecond)) }));
     this.movedLegend.hidden = !layout.regions.some(isMoved);
     const hasOrphans = layout.regions.some(({ owner }) => owner === "");
-    this.waiting.hidden = !hasOrphans && !nodes.some((node) => node.regions > 0 && isDown(node));
+    this.waiting.hidden = !hasOrphans && !nodes.some(isDownWithRegions);
   }
 
   private onSelect(): void {
@@ -79,7 +79,7 @@ export class MapPanel {
     setText(this.spokenDetails, this.details.textContent);
   }
 
-  /** Updates the buttons and the details. The details are those of the region below the mouse, if it is not selected. */
+  /** Updates the buttons and the details. An unselected region below the mouse takes over the details. */
   private showSelection(): void {
     if (this.scene === undefined) return;
     const { layout, nodes } = this.scene;

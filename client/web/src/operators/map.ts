@@ -29,7 +29,7 @@ export class RegionMap {
   /** Surrounds the regions that a merge would take. */
   private readonly outline = h("div", { id: "outline", hidden: true });
   private readonly sheet = h("div", { id: "sheet" }, this.picture, this.layers, this.cursor, this.outline);
-  readonly element = h("div", { id: "map", tabindex: 0, role: "application", "aria-label": t("map.label") }, this.sheet);
+  readonly element = h("div", { id: "map", tabindex: 0, role: "application", "aria-label": t("map.label") });
 
   selection: Selection | undefined;
   /** The tile below the mouse. */
@@ -47,6 +47,7 @@ export class RegionMap {
   constructor(onChange: (what: "selection" | "pointer") => void) {
     const { element, sheet } = this;
     this.onChange = onChange;
+    element.append(sheet);
     // After a graphics reset, the next polls redraw all three canvases.
     this.picture.addEventListener("contextrestored", () => (this.pictureTag = null));
     sheet.addEventListener("pointerdown", (e) => this.onPointerDown(e));

@@ -36,6 +36,8 @@ export interface ClusterNode {
 
 export const isUp = ({ state }: ClusterNode) => state === "serving" || state === "edge";
 export const isDown = ({ state }: ClusterNode) => ["missing", "silent", "frozen", "killed", "stopped"].includes(state);
+/** Reports whether a node is down, and the others have not taken its regions yet. */
+export const isDownWithRegions = (node: ClusterNode) => node.regions > 0 && isDown(node);
 export const hasEnded = ({ state }: DemoNode) => state === "killed" || state === "stopped";
 
 /** Reports whether no other node could take over the regions of this one. */

@@ -75,12 +75,13 @@ export class Layer {
     const colour = LOAD_COLOURS[Math.ceil(share * LOAD_COLOURS.length) - 1] ?? NEUTRAL;
     if (isRoomy(box)) {
       this.fill(box, colour, perSecond > 0 ? 0.4 * share : 0.3);
-      this.frame(box, colour, perSecond > 0 ? 2 : 0.5);
+      if (isSlow) this.frame(box, SLOW, 3);
+      else this.frame(box, colour, perSecond > 0 ? 2 : 0.5);
       if (perSecond > 0) this.label(box, colour, numberText(perSecond < 1 ? perSecond : Math.round(perSecond)));
-    } else if (perSecond > 0) {
-      this.fill(box, colour, 0.3 + 0.6 * share);
+    } else {
+      if (perSecond > 0) this.fill(box, colour, 0.3 + 0.6 * share);
+      if (isSlow) this.frame(box, SLOW, 1);
     }
-    if (isSlow) this.frame(box, SLOW, isRoomy(box) ? 3 : 1);
   }
 
   /** Returns the regions that are in view, each with its place on the canvas in whole pixels. */

@@ -69,7 +69,7 @@ export class Layout {
     return this.regions.filter((region) => overlaps(region, area));
   }
 
-  /** Returns the smallest rectangle of whole regions that covers an area of the board. Only such a one can merge. */
+  /** Returns the smallest rectangle of whole regions that covers an area of the board. A merge needs that. */
   wholeRegionsAround(area: Rect): Rect {
     const grown = this.regionsIn(area).reduce(union, area);
     return sameRect(grown, area) ? area : this.wholeRegionsAround(grown);
@@ -107,8 +107,11 @@ export function changedRegions(before: Layout, now: Layout): Region[] {
 
 export const isOneBlock = ({ width, height }: Rect) => width <= BLOCK_SIZE && height <= BLOCK_SIZE;
 export const isMoved = ({ movedTo }: Region) => movedTo !== undefined;
-export const sameRect = (a: Rect, b: Rect) => a.x === b.x && a.y === b.y && a.width === b.width && a.height === b.height;
 export const covers = (outer: Rect, inner: Rect) => sameRect(union(outer, inner), outer);
+
+export function sameRect(a: Rect, b: Rect): boolean {
+  return a.x === b.x && a.y === b.y && a.width === b.width && a.height === b.height;
+}
 
 export function overlaps(a: Rect, b: Rect): boolean {
   return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
