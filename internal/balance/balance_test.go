@@ -96,6 +96,17 @@ func TestPlansHelp(t *testing.T) {
 	})
 }
 
+// An operator would not expect a plan to move quiet regions before it splits the hot spot.
+func TestHotSpotIsSplitFirst(t *testing.T) {
+	load := threeNodes(200, 0)
+	hot := board.Rect{X: 200, Y: 200, Width: 200, Height: 200}
+	load.paint(load.Settings.Bounds(), 2)
+	load.paint(hot, 40)
+	if got := Plan(load).Changes[0]; got != (board.RegionChange{Action: board.RegionSplit, Area: hot}) {
+		t.Errorf("the plan begins with %v", got)
+	}
+}
+
 func TestNoPlanWhereNoneHelps(t *testing.T) {
 	block := board.Rect{Width: 1, Height: 1}
 	for name, prepare := range map[string]func(*Load){

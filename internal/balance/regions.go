@@ -82,7 +82,7 @@ func planRegions(load *Load, now *layout) ([]board.RegionChange, *layout) {
 
 	best, bestSteps := now, 0
 	for current := now; len(changes) < stepsMax; {
-		change, ok := current.nextChange(nodes, even*gainMin)
+		change, ok := current.nextChange(nodes, even)
 		if !ok {
 			break
 		}
@@ -103,29 +103,41 @@ func (l *layout) peak(nodes []string) float64 { return l.byNode[slices.MaxFunc(n
 
 func (l *layout) compareLoad(a, b string) int { return cmp.Compare(l.byNode[a], l.byNode[b]) }
 
-// nextChange moves the region that best closes the gap between the busiest node and the idlest. If no region fits, it
-// splits one. It returns false if neither can gain at least leastGain placements a second.
-func (l *layout) nextChange(nodes []string, leastGain float64) (board.RegionChange, bool) {
+// nextChange relieves the busiest node. even is an even share, in placements a second.
+// It returns false if no change can gain gainMin.
+func (l *layout) nextChange(nodes []string, even float64) (board.RegionChange, bool) {
 	from, to := slices.MaxFunc(nodes, l.compareLoad), slices.MinFunc(nodes, l.compareLoad)
 	gap := l.byNode[from] - l.byNode[to]
-	var change board.RegionChange
-	bestGain := leastGain
+	toMove, canMove := l.bestToMove(from, gap, even*gainMin)
+	toSplit, canSplit := l.bestToSplit(from, gap, even*gainMin)
+	switch {
+	case canSplit && (!canMove || toSplit.perSecond > even): // moving the others cannot make up for so busy a region
+		return board.RegionChange{Action: board.RegionSplit, Area: l.areaOf(toSplit)}, true
+	case canMove:
+		return board.RegionChange{Action: board.RegionMove, Area: l.areaOf(toMove), Node: to}, true
+	}
+	return board.RegionChange{}, false
+}
+
+// bestToMove returns the region of a node that best closes the gap to another node.
+func (l *layout) bestToMove(node string, gap, leastGain float64) (best busyRegion, found bool) {
 	for _, r := range l.busy {
 		gain := min(r.perSecond, gap-r.perSecond) // by how much the busier of the two nodes is relieved
-		if r.owner == from && r.perSecond <= gap*gapShareMax && gain > bestGain {
-			change, bestGain = board.RegionChange{Action: board.RegionMove, Area: l.areaOf(r), Node: to}, gain
+		if r.owner == node && r.perSecond <= gap*gapShareMax && gain > leastGain {
+			best, found, leastGain = r, true, gain
 		}
 	}
-	if bestGain > leastGain {
-		return change, true
-	}
+	return best, found
+}
+
+// bestToSplit returns the busiest region of a node whose average busy block could move.
+func (l *layout) bestToSplit(node string, gap, leastGain float64) (best busyRegion, found bool) {
 	for _, r := range l.busy {
-		mayFit := r.perSecond/float64(r.blocks) <= gap*gapShareMax // its average busy block could move
-		if r.owner == from && r.blocks > 1 && r.perSecond > leastGain && mayFit {
-			return board.RegionChange{Action: board.RegionSplit, Area: l.areaOf(r)}, true
+		if r.owner == node && r.blocks > 1 && r.perSecond > leastGain && r.perSecond/float64(r.blocks) <= gap*gapShareMax {
+			return r, true
 		}
 	}
-	return change, false
+	return best, false
 }
 
 // areaOf returns the part of a region that is on the board.
