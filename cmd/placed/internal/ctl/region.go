@@ -15,7 +15,7 @@ import (
 
 type regionCommand struct {
 	List  regionList  `cmd:"" help:"Show every region with its owner and rate, and a map of both."`
-	Top   regionTop   `cmd:"" help:"Show the busiest regions with their waiting times and refusals, and whether balancing would help."`
+	Top   regionTop   `cmd:"" help:"Show the busiest regions with their waiting times, and whether balancing would help."`
 	Split regionSplit `cmd:"" help:"Divide regions into quarters or halves. A block of 100x100 tiles is the smallest region."`
 	Merge regionMerge `cmd:"" help:"Join neighbouring regions that form a rectangle."`
 	Move  regionMove  `cmd:"" help:"Run regions on a node of your choice. While that node is gone or faulty, others run them."`
@@ -34,7 +34,7 @@ func (regionList) Run(ctx context.Context, root *Command, s *terminal.Streams) e
 }
 
 func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
-	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\twait\trefused per second\n")
+	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\twait\tturned away per second\n")
 	for _, r := range regions {
 		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), ownerText(&r),
 			r.Placements, r.PerSecond, r.WaitMs, r.RefusedPerSecond)
