@@ -29,6 +29,9 @@ type Status struct {
 	Counters        map[string]int64 `json:"counters"`
 	Warnings        []string         `json:"warnings"` // what an operator should look at, a sentence each
 
+	// StoreDown is as in ClusterReport.
+	StoreDown bool `json:"store_down,omitempty"`
+
 	Backup *BackupStatus `json:"backup,omitempty"` // nil for a board without a continuous backup
 
 	Upgrade UpgradeReport `json:"upgrade"`
@@ -82,6 +85,10 @@ type ClusterReport struct {
 	JobsNode string   `json:"jobs_node,omitempty"` // address of the node that runs the jobs
 	Faults   []Fault  `json:"faults,omitempty"`    // of members, of other nodes and of Cassandra hosts
 	Stopped  []string `json:"stopped,omitempty"`   // addresses of the nodes that were stopped lately, and not replaced
+
+	// StoreDown is true while no node reaches the store. A store that is merely slow is in Overloaded,
+	// and a single node that has lost it is in Faults.
+	StoreDown bool `json:"store_down,omitempty"`
 
 	// Overloaded lists what most nodes wait for.
 	Overloaded []Resource `json:"overloaded,omitempty"`
