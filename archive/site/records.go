@@ -44,7 +44,7 @@ func recordKey(e history.Event) store.ClaimKey {
 // Worker returns the work of storing the records of finished events.
 func (l *Library) Worker() worker.Worker {
 	return worker.Worker{
-		Name: "finished_events", Outage: "the record of a finished event is not stored, so each node computes it",
+		Name: "finished_events", Outage: "cannot look for finished events, or store their records",
 		Round: l.storeRecords, Every: recordEvery,
 	}
 }

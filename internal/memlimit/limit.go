@@ -158,6 +158,7 @@ func (l Limit) shortage() error {
 func (l Limit) Worker() worker.Worker {
 	return worker.Worker{
 		Name: "memory", Every: checkEvery, Outage: "memory is short, so films, past boards and heat maps wait",
+		AlwaysWarns: true,
 		Round: func(context.Context) error {
 			if l.Short() {
 				return l.shortage()

@@ -44,6 +44,8 @@ type Worker struct {
 	// StoresRequests says that Round stores what people have asked for. The writes of other workers are upkeep, which
 	// does not start the backup of a restored board.
 	StoresRequests bool
+	// AlwaysWarns says that the excuse of the group does not apply: see Group.SetExcuse.
+	AlwaysWarns bool
 	// YieldsTo returns a number that grows when the board changes. It is optional. While it grows, Pause slows Round.
 	YieldsTo func() uint64
 	// YieldsFor is how long one round may yield. The round then finishes at full speed. 0 means no limit.
@@ -64,6 +66,7 @@ type Group struct {
 	panics  *prometheus.CounterVec
 
 	isDraining atomic.Bool
+	excuse     atomic.Pointer[func(context.Context) bool] // see SetExcuse; may be nil
 
 	mu      sync.Mutex // guards started, and the outcomes in it
 	started []*running
@@ -73,7 +76,7 @@ type Group struct {
 type running struct {
 	Worker
 	stop      func()
-	failure   error // of the last round
+	failure   error // of the last round; nil if that failure was excused
 	lastPanic time.Time
 }
 
@@ -139,6 +142,11 @@ func (g *Group) StartAll(workers ...Worker) (stop func()) {
 // so a round without an error no longer ends an outage.
 func (g *Group) NoteDrain() { g.isDraining.Store(true) }
 
+// SetExcuse sets the function that tells whether a new failure has a cause that is reported elsewhere, such as an
+// outage of the store. Such a failure appears only in the metrics. The group asks again after each failed round, until
+// it reports a failure. The function may block the worker for a moment.
+func (g *Group) SetExcuse(excuse func(context.Context) bool) { g.excuse.Store(&excuse) }
+
 // Stop ends all workers and waits for them. The newest stops first, because it may use older ones.
 func (g *Group) Stop() {
 	g.mu.Lock()
@@ -182,7 +190,7 @@ func (g *Group) run(ctx context.Context, r *running) {
 			return
 		}
 		pause = panicPauseMin
-		g.record(r, err)
+		g.record(ctx, r, err)
 		if ticks != nil || r.Wake != nil {
 			select {
 			case <-ctx.Done():
@@ -206,23 +214,34 @@ func (g *Group) recoverFrom(r *running, err error) {
 }
 
 // record keeps the outcome of a round. It logs the beginning and the end of an outage.
-func (g *Group) record(r *running, err error) {
+func (g *Group) record(ctx context.Context, r *running, err error) {
 	if err == nil && g.isDraining.Load() {
+		return
+	}
+	wasFailing := r.failure != nil // only this goroutine changes it
+	if err == nil {
+		g.failing.WithLabelValues(r.Name).Set(0)
+	} else {
+		g.failing.WithLabelValues(r.Name).Set(1)
+	}
+	if err != nil && !wasFailing && g.isExcused(ctx, r) {
 		return
 	}
 	err = fileerr.Explain(err)
 	g.mu.Lock()
-	wasFailing := r.failure != nil
 	r.failure = err
 	g.mu.Unlock()
 	switch {
 	case err != nil && !wasFailing:
-		g.failing.WithLabelValues(r.Name).Set(1)
 		g.log.Warn(r.Outage+"; retrying", "worker", r.Name, "error", err)
 	case err == nil && wasFailing:
-		g.failing.WithLabelValues(r.Name).Set(0)
 		g.log.Info("a background worker works again", "worker", r.Name)
 	}
+}
+
+func (g *Group) isExcused(ctx context.Context, r *running) bool {
+	excuse := g.excuse.Load()
+	return excuse != nil && !r.AlwaysWarns && (*excuse)(ctx)
 }
 
 // Sleep waits for d, or until ctx ends. It returns false if ctx has ended.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -103,4 +105,34 @@ func TestRoundsAreUpkeepUnlessTheyStoreRequests(t *testing.T) {
 			t.Errorf("with StoresRequests = %t, the round is upkeep: %t", storesRequests, got)
 		}
 	}
+}
+
+// An outage of the store makes most workers fail. Their warnings would bury the cause.
+func TestExcusedFailuresAreNotReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		logs := &testlog.Buffer{}
+		g := NewGroup(logs.Logger(), nil)
+		defer g.Stop()
+		var isExcused atomic.Bool
+		g.SetExcuse(func(context.Context) bool { return isExcused.Load() })
+		start := func(name string, alwaysWarns bool) {
+			fail := func(context.Context) error { return errors.New("failed") }
+			g.Start(Worker{Name: name, Outage: name, Every: time.Second, Round: fail, AlwaysWarns: alwaysWarns})
+		}
+		want := func(warnings ...string) {
+			t.Helper()
+			time.Sleep(time.Minute)
+			if got := g.Warnings(); !slices.Equal(got, warnings) || strings.Count(logs.String(), "\n") != len(warnings) {
+				t.Errorf("got %q, want %q, and a line for each in the log:\n%s", got, warnings, logs.String())
+			}
+		}
+		start("earlier", false)
+		want("earlier: failed")
+		isExcused.Store(true)
+		start("memory", true)
+		start("later", false)
+		want("earlier: failed", "memory: failed")
+		isExcused.Store(false)
+		want("earlier: failed", "memory: failed", "later: failed")
+	})
 }
