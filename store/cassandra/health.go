@@ -45,12 +45,12 @@ const (
 	confirmationDone                        // that write check has failed too, so Health reports the failure
 )
 
-// recordWriteOutcome records how a conditional write ended, and logs a failure. It ignores a write that failed because
-// the caller cancelled it. The log says "retrying" because the caller of Commit sends a failed commit again.
+// recordWriteOutcome records how a conditional write ended, and logs the first failure of a streak. It ignores a write
+// that failed because the caller cancelled it. The log says "retrying" because the caller of Commit sends a failed
+// commit again.
 func (s *Store) recordWriteOutcome(ctx context.Context, err error) {
 	nowMs := time.Now().UnixMilli()
-	s.health.record(ctx, nowMs, err)
-	if err == nil || ctx.Err() != nil {
+	if beginsStreak := s.health.record(ctx, nowMs, err); !beginsStreak {
 		return
 	}
 	loggedMs := s.failureLoggedMs.Load()
@@ -64,9 +64,10 @@ func hasElapsed(d time.Duration, sinceMs, nowMs int64) bool {
 	return nowMs < sinceMs || nowMs-sinceMs >= d.Milliseconds()
 }
 
-func (h *health) record(ctx context.Context, nowMs int64, err error) {
+// record notes how a write ended, and reports whether that begins a streak.
+func (h *health) record(ctx context.Context, nowMs int64, err error) (beginsStreak bool) {
 	if err != nil && ctx.Err() != nil {
-		return
+		return false
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -78,6 +79,7 @@ func (h *health) record(ctx context.Context, nowMs int64, err error) {
 	}
 	h.lastWriteMs = nowMs
 	h.failure = err
+	return err != nil && !continuesStreak
 }
 
 // healthStatus is the result of health.poll.

@@ -79,17 +79,20 @@ func TestHealthConfirmsFailures(t *testing.T) {
 	}
 }
 
-// TestFailedCommitsAreLoggedOnceASecond: a busy node may fail thousands of times a second.
-func TestFailedCommitsAreLoggedOnceASecond(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var log testlog.Buffer
-		s := &Store{log: log.Logger()}
-		for range 2500 {
-			s.recordWriteOutcome(t.Context(), gocql.ErrNoConnections)
-			<-time.After(time.Millisecond)
-		}
-		if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n != 3 {
-			t.Errorf("%d lines for 2.5 s of failures, want 3:\n%s", n, log.String())
-		}
-	})
+// A busy node may fail thousands of times a second. An outage gets one line, and scattered failures one a second.
+func TestFailedCommitsDoNotFloodTheLog(t *testing.T) {
+	for between, want := range map[error]int{gocql.ErrNoConnections: 1, nil: 3} {
+		synctest.Test(t, func(t *testing.T) {
+			var log testlog.Buffer
+			s := &Store{log: log.Logger()}
+			for range 2500 {
+				s.recordWriteOutcome(t.Context(), gocql.ErrNoConnections)
+				s.recordWriteOutcome(t.Context(), between)
+				<-time.After(time.Millisecond)
+			}
+			if n := strings.Count(log.String(), gocql.ErrNoConnections.Error()); n != want {
+				t.Errorf("%d lines for 2.5 s of failures, want %d:\n%s", n, want, log.String())
+			}
+		})
+	}
 }
