@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )
@@ -39,6 +40,22 @@ type machine struct {
 	all       *machines
 	clock     *jumpingClock
 	latencyMs atomic.Int64 // of the roster
+
+	writesFail atomic.Bool // according to the store's health check
+	log        testlog.Buffer
+}
+
+// machineStore is the store as one machine reaches it.
+type machineStore struct {
+	*mem.Store
+	machine *machine
+}
+
+func (s machineStore) Health(ctx context.Context) store.Health {
+	if s.machine.writesFail.Load() {
+		return store.Health{Err: errors.New("no hosts")}
+	}
+	return s.Store.Health(ctx)
 }
 
 func onThreeMachines(t *testing.T, test func(*testing.T, *machines)) {
@@ -52,7 +69,10 @@ func onThreeMachines(t *testing.T, test func(*testing.T, *machines)) {
 
 func (all *machines) start(address string, ahead time.Duration) *machine {
 	m := &machine{all: all, clock: &jumpingClock{SystemClock: *node.NewSystemClock(), shiftMs: ahead.Milliseconds()}}
-	m.member = all.net.start(all.t, address, func(c *Config) { c.Roster, c.Clock = m, m.clock })
+	m.member = all.net.start(all.t, address, func(c *Config) {
+		c.Roster, c.Clock, c.Store = m, m.clock, machineStore{c.Store.(*mem.Store), m}
+		c.Logger = m.log.Logger()
+	})
 	return m
 }
 
@@ -78,7 +98,7 @@ func (m *machine) PutRosterEntry(_ context.Context, address string, entry []byte
 func (m *machine) loseStore() (restore func()) {
 	restored := make(chan struct{})
 	m.latencyMs.Store(time.Hour.Milliseconds())
-	m.node.node.Store.(*mem.Store).SetScript(func(mem.Call) mem.Outcome {
+	m.node.node.Store.(machineStore).SetScript(func(mem.Call) mem.Outcome {
 		<-restored
 		return mem.Normal()
 	})

@@ -16,7 +16,9 @@ import (
 
 // These tests check I11 in virtual time. The fault table in system_test checks it with real processes.
 
-func (n *testNode) scriptStore(script mem.Script) { n.node.Store.(*mem.Store).SetScript(script) }
+func (n *testNode) scriptStore(script mem.Script) {
+	n.node.Store.(interface{ SetScript(mem.Script) }).SetScript(script)
+}
 
 func isMessage[M wire.ServerMessage](m wire.ServerMessage) bool {
 	_, ok := m.(M)

@@ -91,6 +91,8 @@ var (
 	ErrRefused = errors.New("refused")
 	// ErrUpgrading is wrapped, with ErrRefused, by the refusal of a change that nodes of the previous release would misread.
 	ErrUpgrading = errors.New("waits until all nodes are upgraded")
+	// ErrNoStore is wrapped by the refusal of a change while the store fails. Unlike with ErrRefused, a retry may help.
+	ErrNoStore = errors.New("no store")
 	// ErrUnknown is wrapped when a write may or may not have been applied. Check the status before retrying.
 	ErrUnknown = errors.New("outcome unknown: check the status before you retry")
 )

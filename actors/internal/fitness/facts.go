@@ -14,11 +14,13 @@ type Facts struct {
 	InCluster bool   // the node gossips, though it may have no peers at the moment
 	Edge      bool   // the node is an edge
 	SoleOwner bool   // the node is a sole owner, so no other node can take over
+	RunsJobs  bool   // the node owns the ops shard
 	TimerLag  Delays // how late the node's timers fire; they are late if the node lacks CPU time
 	Panics    int64  // how often an actor has panicked since the start
 
 	// Observed has the findings that the caller sets, because they need no comparison with other nodes: Joining,
-	// Loading, Draining, ClockJumped, BehindBalancer, HasPlayers, KeyMismatch and Full. Decide finds all others.
+	// Loading, Draining, ClockJumped, BehindBalancer, HasPlayers, KeyMismatch, Full and DiskFull.
+	// Decide finds all others.
 	Observed Condition
 
 	// The store. The node probes it with a call every second.
@@ -57,6 +59,7 @@ type OtherNode struct {
 
 	// These fields are set only for a peer.
 	Edge         bool
+	Ready        bool // its /readyz succeeds
 	ClockUnknown bool // the peer's clock has not been measured yet
 	// SkewMs is how far the peer's clock is ahead of this node's. It is negative if the peer's clock is behind.
 	// Network delays make the measurement inexact, so it is the possible value that is nearest to 0.

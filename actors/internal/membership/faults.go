@@ -31,6 +31,9 @@ func (h *Health) NodeFaults() []board.Fault {
 
 // Overloaded returns what most nodes wait for, if anything.
 func (h *Health) Overloaded() []board.Resource {
+	if h.StoreDown() { // the delays are from before the outage
+		return nil
+	}
 	d := h.current()
 	return d.facts.Overloaded(d.condition)
 }

@@ -15,15 +15,16 @@ import (
 const HealthEveryMs = 1000
 
 // Health knows whether this node is ready (readiness.go), and whether its shards accept placements. It asks package
-// fitness for the node's duties (decision.go), and names the faulty machines (faults.go). It is safe for concurrent
-// use.
+// fitness for the node's duties (decision.go), names the faulty machines (faults.go), and reports an outage of the
+// store (store_outage.go). It is safe for concurrent use.
 type Health struct {
 	node   *node.State
 	router *router.Router
 	peers  *Peers
 
-	mu      sync.Mutex    // guards store
-	store   store.Health  // as of the last Check
+	mu      sync.Mutex   // guards store and outage
+	store   store.Health // as of the last Check
+	outage  storeOutage
 	refusal atomic.Uint32 // the board.Code with which this node's shards refuse placements, or CodeOK
 
 	contact    storeContact
@@ -55,30 +56,11 @@ func (h *Health) Check() {
 		code = board.CodeStore
 	}
 	h.mu.Lock()
-	before := h.store
 	h.store = now
 	h.SetRefusal(code) // under the lock, so that readiness and refusals change together
 	h.mu.Unlock()
 	h.decide()
-	h.logStoreChange(before, now)
-}
-
-// logStoreChange logs when the store begins or ceases to fail, or to be low on space.
-func (h *Health) logStoreChange(before, now store.Health) {
-	failedBefore, failsNow := before.Err != nil, now.Err != nil
-	if failedBefore == failsNow && before.LowSpace == now.LowSpace {
-		return
-	}
-	log := h.node.Log.With("free_bytes", now.FreeBytes, "low_space", now.LowSpace)
-	switch {
-	case failsNow:
-		log.Warn("store health changed", "error", now.Err)
-	case now.LowSpace:
-		log.Warn("store health changed: the disk is nearly full. " +
-			"Placements are refused and jobs wait until you free some space")
-	default:
-		log.Warn("store health changed: the store works again")
-	}
+	h.noteStoreState(now)
 }
 
 func (h *Health) storeHealth() store.Health {

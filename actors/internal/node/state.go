@@ -61,6 +61,8 @@ type State struct {
 	Versions            Versions
 
 	Draining      atomic.Bool // the node is about to stop
+	DiskFull      atomic.Bool // see query.Reader.SetDiskFull
+	StoreOutage   atomic.Bool // the store fails, or has just recovered. Package membership logs that
 	StoreLogLimit LogLimiter  // limits the log lines about failures of the store
 
 	rules atomic.Pointer[partition.Rules]
@@ -84,11 +86,11 @@ func (s *State) MonoMs() int64 {
 	return monoMs
 }
 
-// StoreFailed counts a failure to read the store or to write a snapshot, and logs it at a limited rate. operation is
-// one of opLabels. subject names the data, such as a partition.
+// StoreFailed counts a failure to read the store or to write a snapshot, and logs it at a limited rate, unless it is
+// part of an outage. operation is one of opLabels. subject names the data, such as a partition.
 func (s *State) StoreFailed(operation, subject string, err error) {
 	s.Metrics.storeErrors.WithLabelValues(operation).Inc()
-	if s.Ctx.Err() == nil && s.StoreLogLimit.Allow() {
+	if s.Ctx.Err() == nil && !s.StoreOutage.Load() && s.StoreLogLimit.Allow() {
 		s.Log.Warn("the store failed", "operation", operation, "of", subject, "error", err)
 	}
 }

@@ -56,9 +56,9 @@ func NewOperator(
 	}
 }
 
-// checkWrite returns an error if this node is an edge that cannot reach its owner (CheckOwner). It also returns an
-// error if the node is unfit to store changes, as with a wrong clock (CheckWrite).
-func (o *Operator) checkWrite() error { return cmp.Or(o.node.CheckOwner(), o.health.CheckWrite()) }
+// checkWrite returns an error if the store fails or is out of reach (CheckStore). It also returns an error if the node
+// is unfit to store changes, as with a wrong clock (CheckWrite).
+func (o *Operator) checkWrite() error { return cmp.Or(o.health.CheckStore(), o.health.CheckWrite()) }
 
 // result is an actor's answer to a request that can fail.
 type result[T any] struct {

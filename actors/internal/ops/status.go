@@ -30,6 +30,7 @@ func (o *Operator) Status(context.Context) board.Status {
 		Incarnation:     fmt.Sprintf("%016x", o.node.Self.Incarnation),
 		Store:           o.node.Store.Capabilities().Name,
 		Readiness:       o.readiness(),
+		StoreDown:       o.health.StoreDown(),
 		Sessions:        o.node.Online.Sessions(),
 		Online:          o.reader.Online(),
 		SettingsVersion: rules.Version(),
@@ -119,7 +120,7 @@ func (o *Operator) Verify(ctx context.Context, progress func(done, total int)) (
 // Cluster returns the nodes of the board as this node sees them.
 func (o *Operator) Cluster(context.Context) board.ClusterReport {
 	report := board.ClusterReport{
-		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(),
+		Node: o.node.Self.Address, JobsNode: o.reader.JobsNode(), StoreDown: o.health.StoreDown(),
 		Faults: o.health.NodeFaults(), Stopped: o.peers.Stopped(), Overloaded: o.health.Overloaded(),
 	}
 	members := o.members()
