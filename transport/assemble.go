@@ -56,6 +56,7 @@ func (s *Server) assembleListening(set *counters.Set) (err error) {
 	}
 	s.problems = problem.NewWriter(s.log, set)
 	s.problems.Home = s.homeLink
+	s.problems.CheckStore = deps.CheckStore
 	s.clients = limit.NewClients(limitConfig(cfg), deps.Board.Settings, s.problems, s.log, set)
 
 	s.listeners = &listeners{cfg: cfg, log: s.log, listen: ListenTCP}

@@ -192,6 +192,7 @@ func (s *Server) assembleAdmin() {
 	cfg, deps := &s.cfg, &s.deps
 	s.adminAPI = admin.New(admin.Deps{
 		Operations:         deps.Admin,
+		CheckStore:         deps.CheckStore,
 		Board:              deps.Board,
 		ClusterInfo:        completeClusterInfo{deps.ClusterInfo, s},
 		Steering:           s.newSteering(),

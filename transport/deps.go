@@ -103,6 +103,10 @@ type Deps struct {
 	Exporter operate.Exporter
 	// CatchUp reads what other nodes have changed, and returns the context to continue with (app.Services.CatchUp).
 	CatchUp func(context.Context) context.Context
+	// CheckStore returns an error if the node knows that it cannot store a change now. It must not block.
+	CheckStore func() error
+	// StoreDown reports whether no node can use the store. It must not block.
+	StoreDown func() bool
 	// Certificates replaces Config.CertFile and Config.KeyFile.
 	Certificates Certificates
 	// Listen opens the listener for an address of the Config. Without it, the server listens on TCP.

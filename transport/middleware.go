@@ -42,6 +42,9 @@ func (s *Server) serveOperator(w http.ResponseWriter, r *http.Request) {
 		s.problems.Write(w, r, err)
 		return
 	}
+	if r.Method == http.MethodGet && s.deps.StoreDown != nil && s.deps.StoreDown() {
+		w.Header().Set("Placed-Store", "down") // for placed ctl, which says so before any report
+	}
 	handler, pattern := s.adminMux.Handler(r)
 	if pattern == "" {
 		s.refuseUnrouted(w, r, handler)

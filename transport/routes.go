@@ -199,7 +199,7 @@ func (s *Server) newAdminMux() *route.Mux {
 	mux := route.NewMux(s.problems)
 	root := route.Mount{Identify: s.adminToken.identify, CatchUp: s.catchUp.forOperator}
 	api := root
-	api.Prefix = "/admin/v1"
+	api.Prefix, api.CheckStore = "/admin/v1", s.deps.CheckStore
 	mux.Add(api, s.adminAPI.Routes()...)
 	mux.Add(api, s.staffRoutes()...)
 	mux.Add(root, s.operatorRoutes()...)

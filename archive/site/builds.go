@@ -80,8 +80,11 @@ func (l *Library) open(ctx context.Context, j job) (*os.File, error) {
 	}
 }
 
-// buildError does not wrap its cause, because a missing directory must not look like a missing event.
+// buildError wraps its cause only if that is the disk. A missing directory must not look like a missing event.
 func buildError(e edition, cause error) error {
+	if isDiskFailure(cause) {
+		return fmt.Errorf("site: make the page of event %d: %w", e.Number, cause)
+	}
 	return fmt.Errorf("site: make the page of event %d: %v", e.Number, cause)
 }
 

@@ -177,7 +177,8 @@ func TestBadCacheFolder(t *testing.T) {
 				t.Error("the past board differs")
 			}
 			if test.noAtlas {
-				visitor{t: t, url: s.board}.send("GET", "/archive/1/board.png", "").want(http.StatusServiceUnavailable)
+				reply := visitor{t: t, url: s.board}.send("GET", "/archive/1/event.zip", "")
+				wantContains(t, string(reply.want(http.StatusServiceUnavailable).body), "cannot use its disk")
 			} else if !bytes.Equal(s.atlas(), atlas) {
 				t.Error("the atlas differs")
 			}

@@ -64,6 +64,8 @@ type Deps struct {
 
 	// CatchUp is the desk's route.Mount.CatchUp.
 	CatchUp func(*http.Request) context.Context
+	// CheckStore is the desk's route.Mount.CheckStore. It is optional.
+	CheckStore func() error
 	// Status is Operations.Status with the server's sessions and warnings.
 	Status func(context.Context) board.Status
 	// ConnectedElsewhere reports whether a user has a session on another node. It is optional.
@@ -119,6 +121,7 @@ func New(deps Deps) *API {
 		playerRoutes:   playerRoutes(&deps),
 		desk: route.Mount{
 			Prefix: DeskPath, Identify: guard.identify, CatchUp: deps.CatchUp, Timeout: deps.DeskTimeout,
+			CheckStore: deps.CheckStore,
 		},
 	}
 }

@@ -185,7 +185,7 @@ var ownProblems = map[string]struct {
 	Refused: {http.StatusConflict, "That was refused: nothing has changed."},
 	ChangeUnknown: {
 		http.StatusServiceUnavailable,
-		"Nobody knows yet whether that was done: look first, then ask again.",
+		"That is not confirmed, but it may still happen: look first, then ask again.",
 	},
 	Role:      {http.StatusForbidden, "You do not have the role that this tool needs."},
 	Forbidden: {http.StatusForbidden, "You may not do that. Nothing has changed."},

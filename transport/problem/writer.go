@@ -18,6 +18,9 @@ type Writer struct {
 	// Home returns the address to which the page of a problem links, or "" for no link.
 	// It may be nil. Set it before the first Write.
 	Home func(*http.Request) string
+	// CheckStore returns an error during an outage of the store. The node logs that once, and not for each request.
+	// It may be nil. Set it before the first Write.
+	CheckStore func() error
 
 	log      *slog.Logger
 	refusals map[string]prometheus.Counter
@@ -53,8 +56,9 @@ func (pw *Writer) WriteHeader(w http.ResponseWriter, r *http.Request, p *Problem
 	switch {
 	case p.Code == Internal:
 		pw.log.Error("a request failed", "path", r.URL.Path, "err", p.cause)
+	case p.cause != nil && pw.CheckStore != nil && pw.CheckStore() != nil: // part of an outage
 	case p.cause != nil && r.Context().Err() == nil && !errors.Is(p.cause, context.DeadlineExceeded):
-		pw.log.Warn("a store request failed", "path", r.URL.Path, "err", p.cause)
+		pw.log.Warn("a request failed in the store or on the disk", "path", r.URL.Path, "err", p.cause)
 	}
 	pw.Count(p.Code)
 	h := w.Header()

@@ -22,7 +22,10 @@ type Route struct {
 	// Costly is for a public route that reads the store or computes for each request. Mount.Meter limits it.
 	// A route that answers from a slowcache leaves it out, because that cache charges only for what it computes.
 	Costly bool
-	Handle Handler
+	// StoresNothing is for a route that changes nothing in the store, although its method is not GET.
+	// Mount.CheckStore does not apply to it.
+	StoresNothing bool
+	Handle        Handler
 }
 
 // CatchUp says whether a node reads the changes of other nodes before it serves a route to the staff.
@@ -66,6 +69,9 @@ type Mount struct {
 	// CatchUp reads the changes of other nodes if the staff has sent a request, and returns the request's new context.
 	// It runs before Identify, because a role may have changed too.
 	CatchUp func(r *http.Request) context.Context
+	// CheckStore returns an error while the store cannot take a change. The Mux then refuses every route that stores
+	// something, without waiting for the store. It is optional.
+	CheckStore func() error
 	// Refuse answers a request with an error of Identify. If it is nil, the Mux sends the problem.
 	Refuse func(w http.ResponseWriter, r *http.Request, err error)
 	// Meter wraps the handler of a Costly route.
@@ -110,7 +116,7 @@ func (m *Mux) Add(at Mount, routes ...Route) {
 
 // serve calls a route's handler if the caller has its role.
 func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) error {
-	if route.CatchesUp() {
+	if route.CatchesUp() && at.checkStore(route) == nil {
 		r = r.WithContext(at.CatchUp(r))
 	}
 	if route.Role == Stranger {
@@ -128,6 +134,9 @@ func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) err
 	case route.Role == Anyone: // the answer must not depend on the caller
 		return route.Handle(w, r)
 	}
+	if err := at.checkStore(route); err != nil {
+		return err
+	}
 	ctx := context.WithValue(r.Context(), callerKey{}, caller)
 	if at.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -135,4 +144,12 @@ func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) err
 		defer cancel()
 	}
 	return route.Handle(w, r.WithContext(ctx))
+}
+
+// checkStore returns an error if the route stores something, and the store cannot take it.
+func (at *Mount) checkStore(route *Route) error {
+	if at.CheckStore == nil || route.Method == http.MethodGet || route.StoresNothing {
+		return nil
+	}
+	return at.CheckStore()
 }

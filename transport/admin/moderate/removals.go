@@ -38,7 +38,10 @@ type Removals struct {
 func (h *Removals) Routes() []route.Route {
 	return []route.Route{
 		{Method: "POST", Path: "/removals", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.postRemoval},
-		{Method: "POST", Path: "/pictures", Role: route.Moderator, Timeout: staff.SearchTimeout, Handle: h.postPictures},
+		{
+			Method: "POST", Path: "/pictures", Role: route.Moderator, Timeout: staff.SearchTimeout,
+			StoresNothing: true, Handle: h.postPictures,
+		},
 		{Method: "GET", Path: "/removals/{id}", Role: route.Moderator, Handle: h.getRemoval},
 		{
 			Method: "POST", Path: "/removals/{id}/undo", Role: route.Moderator,

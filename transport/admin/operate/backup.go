@@ -40,8 +40,12 @@ type Backups struct {
 // Routes returns the routes of backups and resets.
 func (h *Backups) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/backup", Role: route.Host, Timeout: downloadTimeout, Handle: h.postBackup},
-		{Method: "POST", Path: "/reset", Role: route.Operator, Handle: h.postReset},
+		{
+			Method: "POST", Path: "/backup", Role: route.Host, Timeout: downloadTimeout,
+			StoresNothing: true, Handle: h.postBackup,
+		},
+		// A reset writes a new store beside the old one.
+		{Method: "POST", Path: "/reset", Role: route.Operator, StoresNothing: true, Handle: h.postReset},
 	}
 }
 

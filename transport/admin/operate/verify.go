@@ -35,7 +35,10 @@ type Verification struct {
 // Routes returns the route of the verification.
 func (h *Verification) Routes() []route.Route {
 	return []route.Route{
-		{Method: "POST", Path: "/verify", Role: route.Operator, Handle: h.postVerify},
+		{
+			Method: "POST", Path: "/verify", Role: route.Operator,
+			StoresNothing: true, Handle: h.postVerify,
+		},
 	}
 }
 

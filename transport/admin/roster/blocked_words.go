@@ -32,7 +32,10 @@ func (h *BlockedWords) Routes() []route.Route {
 	return []route.Route{
 		{Method: "GET", Path: path, Role: route.Host, Handle: h.getWords},
 		{Method: "GET", Path: path + "/names", Role: route.Host, Timeout: timeout, Handle: h.getNames},
-		{Method: "POST", Path: path + "/preview", Role: route.Host, Timeout: timeout, Handle: h.postPreview},
+		{
+			Method: "POST", Path: path + "/preview", Role: route.Host, Timeout: timeout,
+			StoresNothing: true, Handle: h.postPreview,
+		},
 	}
 }
 

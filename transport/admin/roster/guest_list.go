@@ -33,8 +33,14 @@ type GuestList struct {
 func (h *GuestList) Routes() []route.Route {
 	const timeout = staff.SearchTimeout
 	return []route.Route{
-		{Method: "POST", Path: "/invites/parse", Role: route.Host, Timeout: timeout, Handle: h.postParse},
-		{Method: "POST", Path: "/invites/preview", Role: route.Host, Timeout: timeout, Handle: h.postPreview},
+		{
+			Method: "POST", Path: "/invites/parse", Role: route.Host, Timeout: timeout,
+			StoresNothing: true, Handle: h.postParse,
+		},
+		{
+			Method: "POST", Path: "/invites/preview", Role: route.Host, Timeout: timeout,
+			StoresNothing: true, Handle: h.postPreview,
+		},
 	}
 }
 

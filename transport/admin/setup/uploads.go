@@ -34,7 +34,10 @@ type Uploads struct {
 func (h *Uploads) Routes() []route.Route {
 	return []route.Route{
 		{Method: "POST", Path: "/attachments/{kind}", Role: route.Host, Timeout: uploadTimeout, Handle: h.postFile},
-		{Method: "POST", Path: "/palette/parse", Role: route.Host, Timeout: uploadTimeout, Handle: h.postPalette},
+		{
+			Method: "POST", Path: "/palette/parse", Role: route.Host, Timeout: uploadTimeout,
+			StoresNothing: true, Handle: h.postPalette,
+		},
 	}
 }
 
