@@ -2,17 +2,22 @@
 package filewarn
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
+	"path/filepath"
 	"sync"
+	"syscall"
 	"time"
 
+	"github.com/placed-board/placed/internal/diskspace"
 	"github.com/placed-board/placed/internal/fileerr"
 )
 
 const (
-	// WriteWarnedFor is how long the status mentions a failed write, unless a later one succeeds.
-	// So the warning also ends if the file is no longer needed.
+	// WriteWarnedFor is how long the status mentions a failed write, unless a later one succeeds, or the full disk
+	// is freed. So the warning also ends if the file is no longer needed.
 	WriteWarnedFor = 3 * time.Minute
 	// UnusableWarnedFor is how long the status mentions a file that the node had to replace.
 	UnusableWarnedFor = time.Hour
@@ -31,6 +36,13 @@ type Warnings struct {
 type warning struct {
 	text string
 	at   time.Time
+
+	shortage *diskspace.Shortage // nil unless a full disk is the cause
+}
+
+// isWithin reports whether the warning is younger than d, and its cause may still exist.
+func (w *warning) isWithin(d time.Duration) bool {
+	return time.Since(w.at) < d && (w.shortage == nil || !w.shortage.IsRelieved())
 }
 
 // New returns empty Warnings. outage tells operators what it means that writes fail.
@@ -45,17 +57,20 @@ func (w *Warnings) NoteWrite(err error) {
 		return
 	}
 	err = fileerr.Explain(err)
-	if time.Since(w.write.at) >= WriteWarnedFor {
+	if !w.write.isWithin(WriteWarnedFor) {
 		w.log.Warn(w.outage, "error", err)
 	}
 	w.write = warning{text: fmt.Sprintf("%s: %v", w.outage, err), at: time.Now()}
+	if file, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(file, syscall.ENOSPC) {
+		w.write.shortage = diskspace.NewShortage(filepath.Dir(file.Path))
+	}
 }
 
-// WriteFailedWithin reports whether the last write has failed, less than d ago.
+// WriteFailedWithin reports whether the last write has failed, less than d ago, unless its disk has been freed since.
 func (w *Warnings) WriteFailedWithin(d time.Duration) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return time.Since(w.write.at) < d
+	return w.write.isWithin(d)
 }
 
 // NoteUnusable records why the node replaces the file at a path.
@@ -72,10 +87,10 @@ func (w *Warnings) NoteUnusable(path string, reason error) {
 func (w *Warnings) Current() (texts []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if time.Since(w.write.at) < WriteWarnedFor {
+	if w.write.isWithin(WriteWarnedFor) {
 		texts = append(texts, w.write.text)
 	}
-	if time.Since(w.unusable.at) < UnusableWarnedFor {
+	if w.unusable.isWithin(UnusableWarnedFor) {
 		texts = append(texts, w.unusable.text)
 	}
 	return texts
