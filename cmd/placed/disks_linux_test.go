@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/smalldisk"
 	"github.com/placed-board/placed/internal/testkit/testport"
@@ -92,4 +93,48 @@ func TestUnmountedBackupShareShowsInTheMetrics(t *testing.T) {
 	awaitMetrics(`[2-9][\d.]*`, "1")
 	mount()
 	awaitMetrics("0", "0")
+}
+
+// The jobs node's disk has space for its caches, but not for a copy. The closing must reach the backup all the same.
+func TestAnotherNodeCopiesIfTheJobsNodeCannot(t *testing.T) {
+	folder, disks := t.TempDir(), map[*testNode]string{}
+	resize := func(disk, size string) {
+		if err := syscall.Mount("tmpfs", disk, "", syscall.MS_REMOUNT, "size="+size); err != nil {
+			t.Fatal(err)
+		}
+	}
+	newDisk := func() string {
+		disk := mountSmallDisk(t)
+		resize(disk, "1g")
+		return disk
+	}
+	disk := newDisk()
+	full := serveFirstNode(t, newKeyspace(t), "--width=20", "--height=20", "--backup-to", folder, "--data-dir", disk)
+	full.awaitCopyWithoutWarnings()
+	disks[full], disk = disk, newDisk()
+	healthy := full.serveNextNode("--data-dir", disk)
+	disks[healthy] = disk
+	var cluster board.ClusterReport
+	eventually(t, "two serving nodes", func() bool {
+		full.ctlJSON(&cluster, "cluster", "status")
+		return len(cluster.Members) == 2 && cluster.Members[0].Serving && cluster.Members[1].Serving
+	})
+	if cluster.JobsNode != cluster.Node {
+		full, healthy = healthy, full
+	}
+
+	resize(disks[full], "100m")
+	healthy.paint("ann", 1, 5)
+	healthy.mustCtl("settings", "set", "--yes", "--frozen")
+	eventually(t, "a copy of the closing", func() bool {
+		r := runPlaced(t.Context(), "test-backup", folder)
+		return r.code == 0 && !strings.Contains(r.stdout, "the board has not closed in this copy")
+	})
+	wantContains(t, healthy.mustCtl("cluster", "status").stdout, "fault (disk): the node "+cluster.JobsNode)
+
+	resize(disks[full], "1g")
+	eventually(t, "the end of the fault", func() bool {
+		status := healthy.mustCtl("cluster", "status").stdout
+		return !strings.Contains(status, "fault") && strings.Contains(status, "jobs node: "+cluster.JobsNode)
+	})
 }

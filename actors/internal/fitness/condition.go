@@ -59,6 +59,9 @@ const (
 	KeyMismatch    // the node's session key, which signs sign-ins, differs from the key that the store expects
 	Full           // the node has nearly as many websockets as it allows
 	Overflowing    // the node is Full, and a peer has room
+
+	DiskFull   // a symptom: the node's own disk has no space for the files of the jobs, such as a copy of the board
+	LeavesJobs // a fault: the jobs node is DiskFull, and a peer can take over. This is the last bit that fits
 )
 
 // HasAny reports whether the condition has at least one of the given findings.

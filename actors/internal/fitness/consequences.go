@@ -76,6 +76,11 @@ var consequences = []consequence{
 		finding: ClockLeads, lost: duty.Plan, kind: board.FaultClock,
 		detail: "has a clock that is ahead of the only other node: check the time service on both",
 	},
+	// Gossip says only whether a node owns its share, so the node cannot give up the ops shard alone.
+	{
+		finding: LeavesJobs, lost: duty.Own, kind: board.FaultDisk,
+		detail: "has a full disk, so it leaves its work to the others: free some space for its --data-dir",
+	},
 }
 
 // Duties returns what a node in this condition may do.

@@ -1,6 +1,10 @@
 package fitness
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/placed-board/placed/internal/duty"
+)
 
 // Decider finds a node's condition. The zero value is ready for use. It is not safe for concurrent use.
 type Decider struct {
@@ -31,6 +35,7 @@ func (d *Decider) Decide(f *Facts) Condition {
 		found |= d.sides.judge(f, d.last)
 		found |= d.judgeSpeedAndStability(f)
 		found |= d.clock.judge(f, f.NowMs-d.firstMs)
+		found |= LeavesJobs.If(f.mustLeaveJobs(d.last))
 		found = d.overload.postponeFaults(f, found, d.last)
 	}
 	d.last, d.lastMs = found, f.NowMs
@@ -74,4 +79,14 @@ func (f *Facts) anyPeerHasRoom() bool {
 		}
 		return peer.takesPlayers() && !peer.Condition.HasAny(Full)
 	})
+}
+
+// mustLeaveJobs reports whether the jobs should move off this node, or stay off it, because of its disk. Placements
+// need no disk, so a node with a full disk keeps its work until the jobs come to it.
+func (f *Facts) mustLeaveJobs(last Condition) bool {
+	canRunJobs := func(peer OtherNode) bool {
+		return !peer.Edge && peer.Condition.Duties().Has(duty.Own) && !peer.Condition.HasAny(DiskFull)
+	}
+	wouldRunJobs := f.RunsJobs || last.HasAny(LeavesJobs)
+	return f.Observed.HasAny(DiskFull) && wouldRunJobs && slices.ContainsFunc(f.Peers, canRunJobs)
 }

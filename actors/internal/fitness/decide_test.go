@@ -95,6 +95,10 @@ func TestDecide(t *testing.T) {
 		"all nodes are full":                      {Facts{Observed: Full, Peers: rivals(Full)}, 0},
 		"only a faulty node has room":             {Facts{Observed: Full, Peers: rivals(Slow)}, 0},
 		"only a node without a balancer has room": {Facts{Observed: Full | BehindBalancer, Peers: rivals(0)}, 0},
+		"a full disk beside a node that drains": {
+			Facts{Observed: DiskFull, RunsJobs: true, Peers: rivals(Draining)}, 0,
+		},
+		"a full disk beside an edge": {Facts{Observed: DiskFull, RunsJobs: true, Peers: []OtherNode{edge(0, 0)}}, 0},
 		"a late node misses its late peers": {
 			Facts{TimerLag: always(400), Outsiders: rivals(Lagging | TimersLate)}, duty.ShowTiles | duty.ShowRecords,
 		},

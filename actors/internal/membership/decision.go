@@ -95,6 +95,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 		InCluster:       n.Network != nil,
 		Edge:            n.Role == node.RoleEdge,
 		SoleOwner:       n.Role == node.RoleOwnerWithEdges,
+		RunsJobs:        h.router.OwnsShard(board.OpsShard),
 		WritesFail:      h.storeHealth().Err != nil,
 		Panics:          n.Panics.Count(),
 		TimerLag:        h.timerLagMs.summary(),
@@ -106,6 +107,7 @@ func (h *Health) gatherFacts(clockTrusted bool) fitness.Facts {
 	f.Observed |= fitness.ClockJumped.If(!clockTrusted)
 	f.Observed |= fitness.Loading.If(n.Loading.Count() > 0)
 	f.Observed |= fitness.Draining.If(n.Draining.Load())
+	f.Observed |= fitness.DiskFull.If(n.DiskFull.Load())
 	f.Observed |= fitness.HasPlayers.If(n.Online.Sessions() > 0) | fitness.KeyMismatch.If(n.OtherKey)
 	if readDemand := n.Demand.Load(); readDemand != nil {
 		demand := (*readDemand)()

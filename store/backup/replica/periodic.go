@@ -116,6 +116,9 @@ func (p *Periodic) Round(ctx context.Context) error {
 	return p.sendTask.err
 }
 
+// EndBackoff lets the next Round retry a failed copy at once. Only the goroutine that calls Round may call it.
+func (p *Periodic) EndBackoff() { p.sendTask.makeDue() }
+
 // isCopyDue reports whether the last check and the last Watch call for a new copy.
 func (p *Periodic) isCopyDue(now time.Time) bool {
 	state := p.currentState()

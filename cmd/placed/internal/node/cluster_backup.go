@@ -87,7 +87,8 @@ func (n *Node) startCopies(ctx context.Context) error {
 		Every: clusterBackupPoll, Round: copies.Watch,
 	})
 	n.services.Workers.Start(worker.Worker{
-		Name: "cluster-backup", Outage: "the cluster's backup fails", Every: clusterBackupPoll, Round: copies.Round,
+		Name: "cluster-backup", Outage: "the cluster's backup fails",
+		Every: clusterBackupPoll, Round: n.copyRound(copies),
 		YieldsTo: n.system.Reader.FrameNumber, YieldsFor: backupYieldsFor(config.Every),
 	})
 	return nil
