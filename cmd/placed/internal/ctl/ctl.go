@@ -51,6 +51,8 @@ type Command struct {
 	Cluster   clusterCommand   `cmd:"" help:"Show and balance the nodes; add or drain one."`
 	Region    regionCommand    `cmd:"" help:"Show, split, merge, move and resize regions."`
 	Verify    verifyCommand    `cmd:"" help:"Check the stored board for inconsistencies by replaying its history."`
+
+	store storeWatch
 }
 
 // admin returns the client of the operators' API.
@@ -79,6 +81,7 @@ func send[T any](ctx context.Context, root *Command, request func(context.Contex
 	if err != nil {
 		return response, err
 	}
+	root.store.attachTo(admin)
 	ctx, cancel := context.WithTimeout(ctx, root.Timeout)
 	defer cancel()
 	response, err = request(ctx, admin)
@@ -91,6 +94,7 @@ func call[T any](ctx context.Context, root *Command, s *terminal.Streams,
 ) error {
 	response, err := send(ctx, root, request)
 	if err != nil {
+		root.store.warn(s)
 		return err
 	}
 	return root.print(s, response, func(w *tabwriter.Writer) { printText(w, response) })
@@ -98,6 +102,7 @@ func call[T any](ctx context.Context, root *Command, s *terminal.Streams,
 
 // print writes a response in the format of --output.
 func (c *Command) print(s *terminal.Streams, response any, text func(*tabwriter.Writer)) error {
+	c.store.warn(s)
 	return Print(s, c.Output, response, text)
 }
 

@@ -45,6 +45,9 @@ func waitForJob(ctx context.Context, a *client.Admin, job board.Job) (board.Job,
 func warnIfJobsWait(ctx context.Context, root *Command, s *terminal.Streams) {
 	// The command's own request reports a node that does not answer.
 	status, _ := send(ctx, root, func(ctx context.Context, a *client.Admin) (board.Status, error) { return a.Status(ctx) })
+	if status.StoreDown { // the command says that itself
+		return
+	}
 	for _, reason := range status.Readiness.Reasons {
 		if cause, ok := strings.CutPrefix(reason, "store: "); ok {
 			fmt.Fprintf(s.Err, "WARNING: clears, stamps and rollbacks wait until the store works again (%s).\n", cause)

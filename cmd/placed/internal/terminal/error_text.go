@@ -77,11 +77,19 @@ func requestText(e *url.Error) string {
 	}
 	name, _ := errors.AsType[*net.DNSError](e)
 	certificate, _ := errors.AsType[*tls.CertificateVerificationError](e)
+	// A node finishes a change even if nobody waits for the answer. Previews and downloads use POST too.
+	const unknownOutcome = "If you asked for a change, it may still happen: check before you repeat the command"
+	mayChange := e.Op == "Post" || e.Op == "Put" || e.Op == "Delete"
+	timedOut := errors.Is(e, context.DeadlineExceeded) || e.Timeout()
 	switch {
 	case neterr.Refused(e):
 		return fmt.Sprintf("nobody listens at %s. Is placed running? If it uses another address, set --admin", node)
-	case errors.Is(e, context.DeadlineExceeded) || e.Timeout():
+	case timedOut && mayChange:
+		return fmt.Sprintf("%s did not answer within --timeout. %s", node, unknownOutcome)
+	case timedOut:
 		return fmt.Sprintf("%s did not answer in time. To let placed ctl wait longer, raise --timeout", node)
+	case errors.Is(e, context.Canceled) && mayChange:
+		return "interrupted. " + unknownOutcome
 	case errors.Is(e, context.Canceled):
 		return "interrupted"
 	case name != nil && name.IsNotFound:
@@ -90,6 +98,8 @@ func requestText(e *url.Error) string {
 		return fmt.Sprintf("%s does not speak TLS: write http:// instead of https://, or start placed with --tls-cert and --tls-key", node)
 	case certificate != nil:
 		return fmt.Sprintf("the certificate of %s is not trusted (%v). If it is your node's, name it with --admin-ca FILE", node, certificate.Err)
+	case mayChange:
+		return fmt.Sprintf("the request to %s failed: %v. %s", node, e.Err, unknownOutcome)
 	}
 	return fmt.Sprintf("the request to %s failed: %v", node, e.Err)
 }
