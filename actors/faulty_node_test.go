@@ -117,7 +117,9 @@ func (m *machine) setCut(cut bool) {
 func (m *machine) change(edit func(*board.Settings)) error {
 	next := m.node.Settings().Settings
 	edit(&next)
-	_, err := m.node.ChangeSettings(m.all.t.Context(), next.Version, next, "host", "test")
+	ctx, cancel := context.WithTimeout(m.all.t.Context(), time.Minute) // ends a wait for a lost store
+	defer cancel()
+	_, err := m.node.ChangeSettings(ctx, next.Version, next, "host", "test")
 	return err
 }
 
