@@ -5099,6 +5099,7 @@ components:
           type: array
           description: What most nodes wait for, such as `processors` or `store`. No machine is at fault then.
           items: {type: string}
+        store_down: {type: boolean, description: "No node can use the store, so nobody can place or change anything. A slow store is not down."}
     Fault:
       type: object
       required: [machine, kind, detail]
@@ -5270,6 +5271,7 @@ components:
         users: {$ref: "#/components/schemas/Count"}
         counters: {type: [object, "null"], additionalProperties: {type: integer}}
         warnings: {type: array, description: "What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors.", items: {type: string}}
+        store_down: {type: boolean, description: "No node can use the store, so nobody can place or change anything. A slow store is not down."}
         backup: {$ref: "#/components/schemas/BackupStatus"}
         upgrade: {$ref: "#/components/schemas/UpgradeReport"}
         access: {$ref: "#/components/schemas/Access"}

@@ -192,7 +192,7 @@ func (o *EdgeStore) FollowOwner(n *Node, metrics prometheus.Registerer, restart 
 	}
 	return worker.Worker{
 		Name: "owner", Outage: "cannot reach the owner, so people can watch but not place",
-		Delay: ownerPollEvery, Every: ownerPollEvery, Round: poll,
+		Delay: ownerPollEvery, Every: ownerPollEvery, Round: poll, AlwaysWarns: true,
 	}
 }
 
