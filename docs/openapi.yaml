@@ -208,7 +208,9 @@ paths:
       responses:
         "200":
           description: The second.
-          headers: {Cache-Control: {required: true, schema: {enum: ["public, max-age=60, immutable", "private, no-cache"]}}}
+          headers:
+            Cache-Control: {required: true, schema: {enum: ["public, max-age=60, immutable", "private, no-cache"]}}
+            Placed-Outage: {description: "1 while painting is interrupted, and otherwise absent.", schema: {type: integer, enum: [1]}}
           content:
             application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}
         "404":
@@ -484,7 +486,9 @@ paths:
       operationId: openSession
       summary: A session of the binary protocol
       description: A websocket upgrade with the subprotocol placed.v1; see protocol.md.
-      parameters: [{name: groups, in: query, description: "1 asks for the message Groups.", schema: {type: integer, enum: [1]}}]
+      parameters:
+        - {name: groups, in: query, description: "1 asks for the message Groups.", schema: {type: integer, enum: [1]}}
+        - {name: outage, in: query, description: "1 asks for the message Outage.", schema: {type: integer, enum: [1]}}
       security: [{}, {cookie: []}, {token: []}]
       responses:
         "101": {description: The session is open.}
