@@ -125,6 +125,9 @@ func ignoreClosed(err error) error {
 	return err
 }
 
+// ShedSessions gradually asks clients to reconnect, until the node has count websockets fewer. It does not block.
+func (s *Server) ShedSessions(count int) { s.sessions.ShedSessions(count) }
+
 // Drain shuts the server down gracefully, in these steps:
 //
 //  1. /readyz fails, so that load balancers notice.

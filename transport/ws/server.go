@@ -70,7 +70,8 @@ type Server struct {
 	metrics *metrics
 	pinged  pingedMessage
 
-	groupsUnsent atomic.Bool // a full socket has refused a message wire.Groups
+	groupsUnsent atomic.Bool              // a full socket has refused a message wire.Groups
+	shedding     atomic.Pointer[shedding] // nil unless the node is shedding sessions
 
 	mu         sync.Mutex // guards the fields below
 	sessions   map[*session]struct{}

@@ -49,6 +49,7 @@ func (n *Node) listen(context.Context) (err error) {
 		return err
 	}
 	n.closers = append(n.closers, n.server.Close)
+	n.services.Shedder.Serve(n.server.ShedSessions)
 	if err := n.server.Listen(); err != nil {
 		return n.explainListen(err)
 	}
