@@ -68,7 +68,7 @@ func (s *System) startTimers() {
 		}
 	}
 	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
-		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online()})
+		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online(), Outage: s.Reader.Outage()})
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)

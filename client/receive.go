@@ -63,6 +63,7 @@ func (s *Session) receive(b []byte) error {
 		if f := s.options.Hooks.OnGroups; f != nil {
 			f(*m)
 		}
+	case *wire.Outage: // this client does not ask for it
 	case *wire.Frame: // handled above
 	}
 	return nil

@@ -146,6 +146,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Epoch:        deps.Board.Epoch,
 		Online:       deps.Board.Online,
 		Poll:         s.pagesPoll,
+		Outage:       deps.Board.Outage,
 		GroupsEdited: groupChanges.Edited,
 		Clients:      s.clients,
 		Metrics:      set,

@@ -23,6 +23,7 @@ const (
 		liveboard.HeaderSequence + ", " +
 		liveboard.HeaderWidth + ", " +
 		live.HeaderSecond + ", " +
+		live.HeaderOutage + ", " +
 		respond.HeaderShrink
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
 	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room, Placed-Captcha"

@@ -45,6 +45,8 @@ type BoardReader interface {
 	Online() int
 	// Readiness tells whether the node serves placements, and if not why.
 	Readiness() board.Readiness
+	// Outage reports whether painting is interrupted, because no node can save placements.
+	Outage() bool
 	// Duties returns what the node may do now.
 	Duties() duty.Set
 	// AwaitCurrent waits until the node has the duties, and the newest settings that it has heard of, or returns false.

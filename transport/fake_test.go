@@ -28,6 +28,7 @@ type operations interface {
 type fakeSystem struct {
 	sheds         atomic.Bool
 	lacksSettings atomic.Bool
+	outage        atomic.Bool
 	lostDuties    atomic.Uint32 // a duty.Set
 
 	operations
@@ -326,6 +327,8 @@ func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {
 func (*fakeSystem) SetAccessCheck(func()) {}
 
 func (*fakeSystem) SetDemand(func() duty.Demand) {}
+
+func (f *fakeSystem) Outage() bool { return f.outage.Load() }
 
 func (f *fakeSystem) Duties() duty.Set { return duty.All &^ duty.Set(f.lostDuties.Load()) }
 

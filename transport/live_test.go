@@ -37,6 +37,22 @@ func (h *harness) second(path string) *wire.Second {
 	return second
 }
 
+// A cache keeps a second with its headers, so each second says what was true for it.
+func TestSecondTellsOfAnOutage(t *testing.T) {
+	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
+		header := func(path string) string { return h.do("GET", path, "").Header.Get(live.HeaderOutage) }
+		before, during, after := secondPath(-3), secondPath(-2), secondPath(-1)
+		got := []string{header(before)}
+		h.fake.outage.Store(true)
+		got = append(got, header(before), header(during))
+		h.fake.outage.Store(false)
+		got = append(got, header(during), header(after))
+		if want := []string{"", "", "1", "1", ""}; !slices.Equal(got, want) {
+			t.Errorf("got the headers %q, want %q", got, want)
+		}
+	})
+}
+
 // A second is the same for everybody and for ever, or caches could not keep it. The harness checks Cache-Control against openapi.yaml.
 func TestSecondIsTheSameForAll(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {

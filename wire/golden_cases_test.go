@@ -136,6 +136,8 @@ func nodeCases() []goldenCase {
 		{"notice with the longest detail", fromNode, &Notice{Code: board.CodeBadMessage, Detail: strings.Repeat("é", NoticeDetailBytesMax/2)}},
 		{"move", fromNode, &Move{WithinMs: 10_000}},
 		{"groups", fromNode, &Groups{Followed: board.GroupVersion{ID: "k7pqm2xd", Version: 300}}},
+		{"outage", fromNode, &Outage{Active: true}},
+		{"the end of an outage", fromNode, &Outage{}},
 	}
 }
 

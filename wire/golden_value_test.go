@@ -72,6 +72,8 @@ func goldenValue(m any) (string, object) {
 		return "notice", object{"code": m.Code, "retryMs": i64(m.RetryMs), "detail": m.Detail}
 	case *Move:
 		return "move", object{"withinMs": i64(m.WithinMs)}
+	case *Outage:
+		return "outage", object{"active": m.Active}
 	case *Groups:
 		return "groups", object{"followed": m.Followed.ID, "followedVersion": u64(m.Followed.Version), "pinned": m.Pinned.ID, "pinnedVersion": u64(m.Pinned.Version)}
 	case *BoardBody:

@@ -81,7 +81,7 @@ type ChunkAt struct {
 }
 
 // ServerMessage is a message from a node: *Hello, *Base, *Frame, *Heartbeat, *Me, *Placed, *SettingsChanged, *ChunkHashes,
-// *Notice, *Move or *Groups.
+// *Notice, *Move, *Groups or *Outage.
 //
 //sumtype:decl
 type ServerMessage interface{ serverMessage() }
@@ -194,6 +194,10 @@ type Move struct{ WithinMs int64 }
 // A node sends it only to sessions that have asked for it, because a client may reject unknown messages.
 type Groups struct{ Followed, Pinned board.GroupVersion }
 
+// Outage says that painting is interrupted, because the board cannot save placements, or that this is over.
+// As with Groups, a node sends it only to sessions that have asked for it.
+type Outage struct{ Active bool }
+
 func (*Hello) serverMessage()           {}
 func (*Base) serverMessage()            {}
 func (*Frame) serverMessage()           {}
@@ -205,3 +209,4 @@ func (*ChunkHashes) serverMessage()     {}
 func (*Notice) serverMessage()          {}
 func (*Move) serverMessage()            {}
 func (*Groups) serverMessage()          {}
+func (*Outage) serverMessage()          {}

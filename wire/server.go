@@ -25,6 +25,7 @@ const (
 	typeNotice          byte = 0x89
 	typeMove            byte = 0x8a
 	typeGroups          byte = 0x8b
+	typeOutage          byte = 0x8c
 )
 
 const (
@@ -32,6 +33,7 @@ const (
 	baseResumed      byte = 1 << 0
 	placedVerdict    byte = 0b11 // board.Verdict
 	placedTrueColour byte = 1 << 2
+	outageActive     byte = 1 << 0
 )
 
 // NoticeDetailBytesMax is the longest Notice.Detail; AppendServer truncates a longer one.
@@ -73,6 +75,8 @@ func AppendServer(dst []byte, m ServerMessage) []byte {
 		return appendMs(append(dst, typeMove), m.WithinMs)
 	case *Groups:
 		return appendGroupVersion(appendGroupVersion(append(dst, typeGroups), m.Followed), m.Pinned)
+	case *Outage:
+		return append(dst, typeOutage, flagIf(m.Active, outageActive))
 	}
 	panic(fmt.Sprintf("wire: AppendServer of %T", m))
 }
@@ -118,6 +122,8 @@ func DecodeServer(b []byte) (ServerMessage, error) {
 		m = &Move{WithinMs: r.ms()}
 	case typeGroups:
 		m = &Groups{Followed: decodeGroupVersion(r), Pinned: decodeGroupVersion(r)}
+	case typeOutage:
+		m = &Outage{Active: r.flags(outageActive) != 0}
 	default:
 		r.fail("an unknown type of message")
 	}

@@ -63,6 +63,7 @@ type Subscriber struct {
 	joined  map[span]wire.Prepared // caches concatenated updates of the backlog; see join
 
 	online             int    // people connected to all nodes, for heartbeats
+	outage             bool   // as of the last SubscriberTick
 	heartbeatAtMs      int64  // when the sessions got their last heartbeat
 	firstRegistrations int    // first registrations since the last SubscriberTick; see firstRegistrationsMax
 	lastRepairID       uint64 // the newest GetRepair.RepairID
@@ -126,6 +127,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		s.registerAgain(wallMs, m.Shard)
 	case SubscriberTick:
 		s.online = m.Online
+		s.setOutage(m.Outage)
 		s.onTick(wallMs)
 	}
 	return s.out
@@ -166,6 +168,7 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 		user:            m.Person.User,
 		shard:           uint8(m.Person.User.Shard()),
 		newcomer:        newcomerOf(wallMs, m.Person),
+		wantsOutage:     m.Person.WantsOutage,
 		orderIndex:      len(s.order),
 		backlogPosition: len(s.backlog), // wire.Hello and the base already include the backlog
 	}
@@ -184,6 +187,9 @@ func (s *Subscriber) sessionOpened(wallMs int64, m SessionOpened) {
 		Settings:     s.rules.Record.Public(),
 		User:         m.Person.Name.Short(),
 	}))
+	if s.outage {
+		s.sendOutage(sess)
+	}
 	if sess.user != "" {
 		s.requestRegistration(wallMs, sess)
 	}

@@ -104,7 +104,8 @@ type WritePermitGranted struct{}
 
 // SubscriberTick reports that time has passed. From: the node's timer.
 type SubscriberTick struct {
-	Online int // people on all nodes
+	Online int  // people on all nodes
+	Outage bool // the board cannot save placements
 }
 
 func (SessionOpened) subscriberMessage()      {}

@@ -27,6 +27,8 @@ type session struct {
 	lagging         bool                     // the session cannot take the next frame; see catchUp
 	inUnsettled     bool                     // the session is in Subscriber.unsettled
 	settingsUnsent  bool                     // the settings changed while the session lagged
+	wantsOutage     bool                     // the client has asked for wire.Outage
+	outageUnsent    bool                     // an outage began or ended while the socket was full
 	basesUnsent     int8                     // how many wire.Subscribe messages still need a wire.Base
 	missed          map[board.ChunkID]uint64 // for each outdated chunk, the last sequence that the client has
 	wantedRepairs   []wire.ChunkAt           // the client's requests in the repairQueue, sorted by chunk
@@ -66,10 +68,10 @@ func (sess *session) cancelRepair() {
 
 func (s *Subscriber) isOpen(sess *session) bool { return s.sessions[sess.id] == sess }
 
-// skippedNothing reports whether the session needs no repair, and has no unsent reply, base or settings.
+// skippedNothing reports whether the session needs no repair, and has no unsent message.
 func (sess *session) skippedNothing() bool {
 	needsRepair := len(sess.missed) > 0 || sess.repairID != 0
-	hasUnsent := len(sess.replies) > 0 || sess.basesUnsent > 0 || sess.settingsUnsent
+	hasUnsent := len(sess.replies) > 0 || sess.basesUnsent > 0 || sess.settingsUnsent || sess.outageUnsent
 	return !needsRepair && !hasUnsent
 }
 
@@ -209,7 +211,7 @@ func (s *Subscriber) catchUp(wallMs int64, sess *session) {
 	s.requestRepair(wallMs, sess)
 }
 
-// sendWaiting sends the rest of a partly sent message, and then the session's waiting settings, bases and replies.
+// sendWaiting sends the rest of a partly sent message, and then all other messages that wait for the session.
 func (s *Subscriber) sendWaiting(sess *session) (sentAll bool) {
 	status := sess.conn.Flush()
 	if status != wire.WriteDone {
@@ -237,7 +239,7 @@ func (s *Subscriber) sendWaiting(sess *session) (sentAll bool) {
 		sess.replies = sess.replies[1:]
 	}
 	sess.replies = nil
-	return true
+	return !sess.outageUnsent || s.sendOutage(sess)
 }
 
 // requestRepair asks the feed for a repair of all chunks that the session has missed.

@@ -49,6 +49,8 @@ type Session struct {
 	Name  board.Name // for the session's wire.Hello
 	Facts Facts
 
+	WantsOutage bool // the client has asked for wire.Outage
+
 	// TooEarly counts the session's placements that are refused during the newcomers' wait. It may be nil.
 	TooEarly Counter
 }

@@ -34,6 +34,10 @@ const (
 	HeaderEpoch  = "Placed-Epoch"  // 16 hexadecimal digits
 )
 
+// HeaderOutage is "1" on a second in which painting is interrupted, as in wire.Outage. Otherwise it is absent.
+// It is no field of wire.Second, because clients reject flags that they do not know.
+const HeaderOutage = "Placed-Outage"
+
 const (
 	// earlyMax is how long before its end a second may be requested.
 	// Earlier requests get 404, which caches forget before the second exists.
@@ -71,6 +75,7 @@ type Deps struct {
 	Epoch  func() uint64
 	Online func() int
 	Poll   func() bool // whether pages should poll
+	Outage func() bool // whether painting is interrupted
 	// GroupsEdited returns the groups that were edited or removed since a Unix time in milliseconds, newest first.
 	GroupsEdited func(sinceMs int64) []board.GroupVersion
 	Clients      *limit.Clients
@@ -88,8 +93,9 @@ type Server struct {
 
 // encoded is the body of a second. It is made at the first request, so a node without watchers encodes nothing.
 type encoded struct {
-	of   *wire.Second
-	body func() []byte
+	of     *wire.Second
+	body   func() []byte
+	outage bool // at the first request
 }
 
 // New returns a Server, and adds its metric.
@@ -142,8 +148,11 @@ func (s *Server) getSecond(w http.ResponseWriter, r *http.Request) error {
 	case second == nil:
 		return s.missing(w)
 	}
-	body := s.encode(second)
+	body, outage := s.encode(second)
 	h := w.Header()
+	if outage {
+		h.Set(HeaderOutage, "1")
+	}
 	h.Set("Cache-Control", cacheSecond)
 	h.Set("Content-Type", wire.BoardType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
@@ -163,16 +172,17 @@ func (s *Server) missing(w http.ResponseWriter) error {
 	return problem.New(problem.NotFound, detail).ForAll()
 }
 
-// encode returns the body of a second. Every call for that second returns the same bytes.
-func (s *Server) encode(second *wire.Second) []byte {
+// encode returns the body of a second, and whether it gets HeaderOutage. Every call for that second returns the same.
+func (s *Server) encode(second *wire.Second) (body []byte, outage bool) {
 	s.mu.Lock()
 	slot := &s.bodies[second.Second%wire.SecondsKept]
 	if slot.of != second {
-		*slot = encoded{second, sync.OnceValue(func() []byte { return wire.AppendSecond(nil, s.complete(*second)) })}
+		encode := func() []byte { return wire.AppendSecond(nil, s.complete(*second)) }
+		*slot = encoded{of: second, body: sync.OnceValue(encode), outage: s.deps.Outage()}
 	}
-	body := slot.body
+	found := *slot
 	s.mu.Unlock()
-	return body()
+	return found.body(), found.outage
 }
 
 // complete returns a copy of a second, with the fields that only the server knows.

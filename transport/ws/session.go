@@ -34,6 +34,7 @@ type session struct {
 	user            User
 	groups          *groupsConn // nil unless the client has asked for wire.Groups
 	cancelReconnect func()      // nil unless scheduleReconnect has started its timers
+	wantsOutage     bool        // the client has asked for wire.Outage
 	is2017          bool        // of the 2017 API (session2017.go)
 	local           bool        // a browser on this machine; many of them suggest an untrusted local proxy
 
@@ -84,7 +85,9 @@ func (s *session) start(ws *websocket.Conn) {
 	if s.groups != nil {
 		out = s.groups
 	}
-	person := player.Session{User: s.user.ID, Name: s.user.Name, TooEarly: s.metrics.bad[badNewcomer]}
+	person := player.Session{
+		User: s.user.ID, Name: s.user.Name, WantsOutage: s.wantsOutage, TooEarly: s.metrics.bad[badNewcomer],
+	}
 	if s.user.Player != nil {
 		person.Facts = s.user.Player.Facts()
 	}

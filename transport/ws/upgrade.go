@@ -77,7 +77,9 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, user User) error 
 	}
 	session := &session{server: s, user: user, unlimited: from.Unlimited}
 	session.local = from.Unlimited && from.Addr.IsLoopback() && r.Header["Origin"] != nil
-	if r.URL.Query().Get("groups") == "1" {
+	query := r.URL.Query()
+	session.wantsOutage = query.Get("outage") == "1"
+	if query.Get("groups") == "1" {
 		session.groups = &groupsConn{Conn: &session.conn, server: s, user: user.ID}
 	}
 	var refused error
