@@ -27,7 +27,7 @@ test("the page over TLS", async () => {
   const waitLive = () => page.waitForSelector('#status[data-state="live"]', WAIT);
   await waitLive();
   assert.equal(await page.evaluate(() => window.isSecureContext), true);
-  const expected = PLACED_URL.replace("https:", "wss:") + "/api/v1/ws?groups=1";
+  const expected = PLACED_URL.replace("https:", "wss:") + "/api/v1/ws?groups=1&outage=1";
   assert.deepEqual([...new Set(sockets)], [expected]);
   const cookie = (await context.cookies()).find((c) => c.name.startsWith("placed_session_"));
   assert.ok(cookie?.secure && cookie.httpOnly && cookie.sameSite === "Lax", JSON.stringify(cookie));

@@ -22,7 +22,7 @@ function countDown(faults: ClockFaults, fields: object, cooldownMs = 0) {
   cooldown.set(cooldownMs);
   const session = {
     state: { kind: "live" }, settings: SETTINGS, user: "ann", bannedUntilMs: 0, cooldown,
-    armed: null, queue: [], pending: [], turns: null, undoLeftMs: 0, ...fields,
+    armed: null, queue: [], pending: [], turns: null, undoLeftMs: 0, outage: false, ...fields,
   };
   const shown = { timer: "", banner: "", closesInMs: 0, alerts: 0 };
   const ui = {
@@ -44,6 +44,12 @@ const READY = { timer: "ready", banner: "", closesInMs: 0, alerts: 0 };
 
 testWithClockFaults("a player may place again when their ban ends", (faults) => {
   for (const ms of WAITS_MS) assert.deepEqual(countDown(faults, { bannedUntilMs: NODE_MS + ms }), READY);
+});
+
+testWithClockFaults("during an outage, the end of the cooldown alerts nobody", (faults) => {
+  const { timer, banner, alerts } = countDown(faults, { outage: true }, 1000);
+  assert.deepEqual([timer, alerts], ["frozen", 0]);
+  assert.match(banner, /^Painting is interrupted/);
 });
 
 testWithClockFaults("the countdown to the closing does not stop at its last second", (faults) => {

@@ -249,7 +249,7 @@ test("a dropped placement that is accepted later is reported like another tab's"
   const f = await liveFixture();
   f.placements.place(60, 60, 4);
   const place = f.last("place");
-  f.answer(place, { verdict: "refused", code: Code.store });
+  f.answer(place, { verdict: "refused", code: Code.clock });
   f.accept(place);
   assert.ok(f.log.includes("elsewhere 60,60"));
   assert.equal(f.placements.cooldown.leftMs(), 60_000);

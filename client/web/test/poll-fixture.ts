@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Connector } from "../src/engine/connector.ts";
-import type { FeedAPI, FeedConfig, Images, Place } from "../src/engine/polling/feed-api.ts";
+import type { FeedAPI, FeedConfig, FeedSecond, Images, Place } from "../src/engine/polling/feed-api.ts";
 import { Refused } from "../src/engine/http.ts";
 import { PollConnection } from "../src/engine/polling/index.ts";
 import type { Connection, ConnectionEvents } from "../src/engine/session-deps.ts";
@@ -11,7 +11,7 @@ import type { Me } from "../src/protocol/api.gen.ts";
 import { boardChunks, chunkOf, rectChunks, rectHas, tileIndex } from "../src/protocol/grid.ts";
 import { wordText } from "../src/protocol/hash.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
-import type { GroupVersion, Placed, Second } from "../src/protocol/wire.ts";
+import type { GroupVersion, Placed } from "../src/protocol/wire.ts";
 import { Model } from "./model.ts";
 import { flushPromises, seeded, TestClock } from "./support.ts";
 
@@ -35,6 +35,7 @@ export class PollFixture {
   edited: GroupVersion[] = [];
   watchers = 0;
   full = false;
+  outage = false; // the store is down
   sockets: "work" | "fail" | "hang" | "full" = "work";
   http: "works" | "down" | "busy" = "works";
   nodeMs = 1_800_000_000_300;
@@ -59,7 +60,7 @@ export class PollFixture {
     this.model.placeSome(300, this.scope);
     for (let second = this.newest - 60; second <= this.newest + 1; second++) this.#ends.set(second, this.#sequences());
     const deps = { clock: this.clock, feed: this.#api(), nodeTime: { offsetMs: -Infinity }, random: this.random };
-    this.connector = new Connector({ ...deps, socket: (e) => this.#openSocket(e), poll: (e, mayBeSignedIn) => new PollConnection(deps, e, mayBeSignedIn) });
+    this.connector = new Connector({ ...deps, socket: (e) => this.#openSocket(e), poll: (...args) => new PollConnection(deps, ...args) });
     let nonce = 0;
     const ignore = () => {};
     this.session = new Session(
@@ -68,6 +69,7 @@ export class PollFixture {
         subscription: ignore, settings: ignore, me: ignore, pending: ignore, alreadyRight: ignore, held: ignore, placedElsewhere: ignore,
         state: (s) => this.log.push(s.kind === "waiting" && s.busy ? "busy" : s.kind),
         online: (people) => void (this.people = people),
+        outage: (active) => this.log.push(active ? "outage" : "outage over"),
         groups: (m) => this.log.push(`groups ${m.followed},${m.pinned}`),
         groupsEdited: (groups) => this.log.push(`edited ${groups[0]!.id}`),
         accepted: () => this.log.push("accepted"),
@@ -196,14 +198,14 @@ export class PollFixture {
       }),
       board: () => this.#request("board", () => this.#images([...rectChunks(this.scope)])),
       chunk: (chunk) => this.#request("chunk", () => this.#images([chunk])),
-      me: () => this.#request("me", () => this.me),
+      me: () => this.#request("me", () => (this.outage ? Promise.reject(new Refused("", "busy")) : this.me)),
       following: () => this.#request("following", () => "followed"),
       report: () => this.#request("report", () => null),
       place: (m) => this.#request("place", () => this.#place(m)),
     };
   }
 
-  #second(second: number): Second {
+  #second(second: number): FeedSecond {
     const ends = this.clusterRepeats && second % 2 === 0 ? this.#earlyEnds : this.#ends;
     const endOf = (s: number) => ends.get(s) ?? this.#ends.get(s) ?? new Map<number, number>();
     const before = endOf(second - (this.clusterRepeats ? 2 : 1));
@@ -212,6 +214,7 @@ export class PollFixture {
     return {
       second, poll: this.settings.polling || this.full, settingsVersion: this.settings.version, online: 2, watchers: this.watchers, report: 2, groups: this.edited,
       chunks: now.filter(([chunk]) => chunk % 10 === second % 10).map(([chunk, sequence]) => ({ chunk, sequence })),
+      outage: this.outage,
       frame: { type: "frame", tick: 0, repair: true, sections },
     };
   }

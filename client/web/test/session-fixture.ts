@@ -71,6 +71,7 @@ export class Fixture {
         settings: () => {},
         me: () => {},
         online: () => {},
+        outage: (active) => this.log.push(active ? "outage" : "outage over"),
         groups: () => {},
         groupsEdited: () => {},
         pending: () => {},

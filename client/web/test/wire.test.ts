@@ -101,6 +101,8 @@ function serverValue(g: Golden): unknown {
       return { code: m.code, retryMs: String(m.retryMs), detail: m.detail };
     case "move":
       return { withinMs: String(m.withinMs) };
+    case "outage":
+      return { active: m.active };
     case "groups":
       return { followed: m.followed, followedVersion: String(m.followedVersion), pinned: m.pinned, pinnedVersion: String(m.pinnedVersion) };
   }

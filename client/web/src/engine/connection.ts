@@ -67,7 +67,7 @@ export function connect(events: ConnectionEvents): Connection {
 const nodeTime = { offsetMs: -Infinity };
 
 /** Loads the script that polls (polling/index.ts), and opens its connection. */
-export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection {
+export function poll(events: ConnectionEvents, mayBeSignedIn: boolean, lastUser: string): Connection {
   let closed = false;
   let connection: Connection | undefined;
   const failed = () => {
@@ -76,7 +76,7 @@ export function poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connecti
   withScript("polling", ({ createFeed, PollConnection }) => {
     const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
     const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
-    if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn);
+    if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn, lastUser);
   }, failed);
   return {
     send: (m) => connection?.send(m),

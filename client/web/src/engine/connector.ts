@@ -26,7 +26,7 @@ type Kind = "socket" | "poll";
 
 interface ConnectorDeps extends Pick<SessionDeps, "clock" | "random"> {
   socket(events: ConnectionEvents): Connection;
-  poll(events: ConnectionEvents, mayBeSignedIn: boolean): Connection;
+  poll(events: ConnectionEvents, mayBeSignedIn: boolean, lastUser: string): Connection;
 }
 
 export class Connector {
@@ -46,6 +46,7 @@ export class Connector {
   #socketFailures = 0; // websockets in a row that have failed before Hello, not counting refusals
   #socketRefusals = 0; // websockets that the server has refused as busy, since a websocket last worked
   #switchAttempts = 0; // since the last successful switch
+  #user = ""; // of the last Hello
   #people = 0; // how many people are online
 
   constructor(deps: ConnectorDeps) {
@@ -83,7 +84,7 @@ export class Connector {
       message: (m) => this.#receive(kind, m),
       closed: (code) => this.#onClose(kind, code),
     };
-    this.#connections.set(kind, this.#deps[kind](events, this.mayBeSignedIn));
+    this.#connections.set(kind, this.#deps[kind](events, this.mayBeSignedIn, this.#user));
   }
 
   /** Opens the kind that is not open and has not just failed. It does so only once for each call of connect. */
@@ -99,6 +100,7 @@ export class Connector {
       if (kind !== this.#currentKind) this.#switchAttempts = 0;
       this.#currentKind = kind;
       this.#hasHello = this.#everHadHello = true;
+      this.#user = m.user;
       this.mayBeSignedIn ||= m.user !== "";
       this.#closeAll({ except: kind });
     }

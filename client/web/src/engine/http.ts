@@ -18,7 +18,7 @@ export function url(path: string): URL {
 
 /** The address of the websocket. */
 export function socketURL(): URL {
-  const u = url("ws?groups=1"); // asks for Groups messages too
+  const u = url("ws?groups=1&outage=1"); // asks for the messages Groups and Outage too
   u.protocol = u.protocol === "https:" ? "wss:" : "ws:";
   return u;
 }

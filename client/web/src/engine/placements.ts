@@ -6,7 +6,7 @@
 // until the page has reserved the tile in the player's group.
 //
 // One tile at a time is sent. A retry repeats the turn (the placement's number) and the nonce (its random ID), so the
-// node counts the tile once.
+// node counts the tile once. During an outage, armed and pending tiles wait, and new tiles are refused.
 
 import { Code, isTransient, type Refusal } from "../protocol/refusals.ts";
 import { isProtected, type Settings } from "../protocol/settings.ts";
@@ -44,6 +44,8 @@ export interface SessionView {
   readonly connected: boolean;
   /** Whether the board is up to date. */
   readonly live: boolean;
+  /** Whether an outage interrupts painting. */
+  readonly outage: boolean;
   send(m: wire.ClientMessage): void;
   /** The colour of a tile; null if its chunk is not subscribed or is outdated. */
   colourAt(x: number, y: number): number | null;
@@ -177,6 +179,10 @@ export class Placements {
     return Math.max(this.cooldown.leftMs(), this.undoLeftMs, this.#queuePausesUntilMs - this.#deps.clock.now());
   }
 
+  get #canSend(): boolean {
+    return this.#session.connected && !this.#session.outage;
+  }
+
   #scheduleArmed(): void {
     if (this.#queue.length === 0) this.#timers.cancel("armed");
     else this.#timers.after("armed", this.#waitMs, () => this.#sendArmed(CATCH_UP_MS_MAX));
@@ -187,8 +193,8 @@ export class Placements {
    * outdated board.
    */
   #sendArmed(catchUpMs: number): void {
-    // These cases need no timer, because setTurn or receive schedules the queue again.
-    if (!this.#session.connected || this.#turn === null || this.pending.unsettled !== null) return;
+    // These cases need no timer, because setTurn, receive or resumeIn schedules the queue again.
+    if (!this.#canSend || this.#turn === null || this.pending.unsettled !== null) return;
     if (this.#waitMs > 0) return this.#scheduleArmed();
     if (!this.#session.live && catchUpMs > 0) {
       return this.#timers.after("armed", CATCH_UP_POLL_MS, () => this.#sendArmed(catchUpMs - CATCH_UP_POLL_MS));
@@ -211,6 +217,7 @@ export class Placements {
   #refusal(tile: ColouredTile): Refusal | null {
     const settings = this.#session.settings;
     if (settings === null || !this.#session.connected) return "early";
+    if (this.#session.outage) return Code.store;
     if (this.#session.user === "") return Code.signIn;
     if (this.#turn === null) return "early";
     // If savedTurns is 1, a new tile is refused until the previous tile is settled. With more turns, it queues.
@@ -279,6 +286,15 @@ export class Placements {
     if (placement !== null) this.#send(placement);
   }
 
+  /** Sends the tiles that an outage has kept back, in ms. */
+  resumeIn(ms: number): void {
+    this.#queuePausesUntilMs = this.#deps.clock.now() + ms;
+    const placement = this.pending.unsettled;
+    if (placement !== null) placement.retryAtMs = this.#queuePausesUntilMs;
+    this.#scheduleRetry();
+    this.#scheduleArmed();
+  }
+
   /** Retries the unsettled placement in at most ms. */
   retryIn(ms: number): void {
     const placement = this.pending.unsettled;
@@ -301,7 +317,7 @@ export class Placements {
     if (placement === null) return this.#timers.cancel("place");
     this.#timers.after("place", Math.max(0, placement.retryAtMs - this.#deps.clock.now()), () => {
       const unsettled = this.pending.unsettled;
-      if (unsettled !== null && this.#session.connected) this.#send(unsettled);
+      if (unsettled !== null && this.#canSend) this.#send(unsettled);
     });
   }
 
@@ -357,8 +373,9 @@ export class Placements {
     // A recorded placement always reaches the board. If the node refuses a retry, only that retry has failed.
     // "Busy" does not say whether an earlier, unanswered copy was recorded.
     const mayBeRecorded = placement.state === "charged" || (placement.copies > 0 && m.code === Code.busy);
-    let retry = mayBeRecorded;
-    if (!mayBeRecorded && isTransient(m.code, m.waitMs)) {
+    // The store's refusals begin some seconds before the node reports an outage. The tile outlasts both.
+    let retry = mayBeRecorded || m.code === Code.store;
+    if (!retry && isTransient(m.code, m.waitMs)) {
       placement.retries++;
       retry = placement.retries <= BUSY_RETRIES_MAX;
     }

@@ -124,6 +124,8 @@ export interface SessionEvents {
   /** The same player has another name, and keeps their armed and pending tiles. */
   renamed(former: string): void;
   online(people: number): void;
+  /** An outage has interrupted painting, or has ended. */
+  outage(active: boolean): void;
   /**
    * The newest versions of the group that the user follows, and of the group that the host has pinned for everybody.
    * They come after each Hello, and after each change.

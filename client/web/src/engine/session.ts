@@ -11,6 +11,7 @@ import { sameWord, type Word } from "../protocol/hash.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
 import { Board } from "./board.ts";
+import { Outage } from "./outage.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import {
   CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, type Connection, type Message, type LiveFeedSync,
@@ -43,6 +44,7 @@ const CLOSE_FLOOD = 4000; // the page has sent too many messages
 export class Session {
   readonly board = new Board();
   readonly placements: Placements;
+  readonly outage: Outage;
   readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   #state: SessionState = { kind: "connecting" };
@@ -82,6 +84,7 @@ export class Session {
         if (this.#state.kind === "live") this.#setState(this.#liveState);
       },
     });
+    this.outage = new Outage(this.#timers, () => this.#onOutageChanged());
     const send = (m: wire.ClientMessage) => {
       if (m.type === "place") this.#silence.expectAnswer();
       this.#connection?.send(m);
@@ -101,6 +104,9 @@ export class Session {
       },
       get live() {
         return session.#state.kind === "live";
+      },
+      get outage() {
+        return session.outage.active;
       },
       send,
       colourAt: (x, y) => (this.subscribed && this.board.knows(chunkOf(x, y)) ? this.board.colourAt(x, y) : null),
@@ -238,7 +244,7 @@ export class Session {
     this.#connection = null;
     this.#sync.stop();
     this.#silence.reset();
-    this.#timers.cancel("reconnect", "watchdog", "place", "turns"); // placements.ts and turns.ts set the last two
+    this.#timers.cancel("reconnect", "watchdog", "place", "turns", "outage"); // other files set the last three
     connection?.close();
   }
 
@@ -293,6 +299,8 @@ export class Session {
         return this.#onNotice(m);
       case "groups":
         return this.#events.groups(m);
+      case "outage":
+        return this.outage.set(m.active);
       case "move": // the node asks the page to reconnect within withinMs; jitter spreads the reconnects
         if (m.withinMs === 0) { // the user's name or role has changed
           if (!m.otherAccount) this.expectRename();
@@ -320,6 +328,7 @@ export class Session {
     this.#helloMs = this.#lastMessageMs;
     this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
     this.#checkTimeout();
+    this.outage.connected();
     if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#resetBoard();
     if (m.user !== this.#user) this.#setUser(m.user);
     this.#renameExpected = false;
@@ -404,6 +413,13 @@ export class Session {
     this.#events.online(s.online + Math.max(1, s.watchers)); // the node's estimate may lack this page, which polls too
     if (s.groups.length > 0) this.#events.groupsEdited(s.groups);
     this.#feedSync!.receive(s);
+  }
+
+  #onOutageChanged(): void {
+    const { active } = this.outage;
+    // All tiles that became due during the outage are waiting. Jitter keeps them from arriving together.
+    if (!active) this.placements.resumeIn(this.#online * REQUEST_MS_PER_PERSON * this.#deps.random());
+    this.#events.outage(active);
   }
 
   /**

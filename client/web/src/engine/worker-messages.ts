@@ -63,6 +63,7 @@ export type EngineEvent =
   | { readonly kind: "state" | "me" | "pending" | "drawn" }
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
+  | { readonly kind: "outage"; readonly active: boolean }
   | { readonly kind: "groups"; readonly groups: Groups }
   | { readonly kind: "groupsEdited"; readonly groups: readonly GroupVersion[] }
   | { readonly kind: "renamed"; readonly former: string }
@@ -81,6 +82,7 @@ export interface Status {
   readonly bannedUntilMs: number;
   readonly hasBoard: boolean;
   readonly polling: boolean;
+  readonly outage: boolean;
   readonly divergences: number;
   readonly announcedChanges: number; // of the user's name or role
   readonly leftMs: number | null; // of the cooldown; null: not known

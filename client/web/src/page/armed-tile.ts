@@ -50,7 +50,7 @@ export class ArmedTile {
   /** After a reload for another build, queues the saved tiles again as soon as the session can take them. */
   requeueIfDue(): void {
     const { session, placing } = this.#page;
-    if (!this.#mustRequeue || session.state.kind !== "live" || !session.cooldown.known) return;
+    if (!this.#mustRequeue || session.state.kind !== "live" || !session.cooldown.known || session.outage) return;
     this.#mustRequeue = false;
     const { user, x, y, colour, rest } = loadUnsent(); // another tab may have taken them
     if (user !== session.user) return;

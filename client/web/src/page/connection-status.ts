@@ -6,7 +6,7 @@ import { browserClock } from "../engine/clock.ts";
 import { fetchConfig, type Config } from "./base/api.ts";
 import { t } from "./base/i18n.ts";
 import { serverNow } from "./base/time.ts";
-import { isConnected, momentWords, stateWords } from "./base/words.ts";
+import { isConnected, momentWords, showsOutage, stateWords } from "./base/words.ts";
 import { visitType } from "./board/view-address.ts";
 import type { PageParts } from "./features.ts";
 
@@ -43,6 +43,8 @@ export class ConnectionStatus {
     else if (hasBoard) this.#lostAtMs ??= serverNow();
     if (inHistory && isConnected(state)) {
       ui.setStatus("past", t("status.past"), false);
+    } else if (showsOutage(session)) {
+      ui.setStatus("outage", t("status.outage"), false);
     } else {
       const boardAtMs = hasBoard ? this.#lostAtMs : savedAtMs;
       const boardTime = boardAtMs === undefined ? "" : momentWords(boardAtMs, serverNow());
@@ -51,6 +53,13 @@ export class ConnectionStatus {
       ui.setStatus(silent ? "waiting" : state.kind, words, state.kind === "waiting");
     }
     this.#setConnected(isConnected(state) && state.kind !== "loading");
+  }
+
+  /** Tells the player that an outage is over. */
+  outageEnded(): void {
+    const { session, ui } = this.#page;
+    ui.dismiss(t("refusal.store"));
+    if (!session.settings?.frozen) ui.toast(t("status.resumed"));
   }
 
   /** Shows the number of people. It replaces the number in a config that is still on its way. */

@@ -211,6 +211,9 @@ class Page {
     switch (event.kind) {
       case "state":
         return this.#showState();
+      case "outage":
+        if (!event.active) this.#status.outageEnded();
+        return this.#showState();
       case "settings":
         return this.#onSettings(event.settings);
       case "me":

@@ -163,7 +163,14 @@ export interface Groups {
   readonly pinnedVersion: number;
 }
 
-export type ServerMessage = Hello | Base | Frame | Heartbeat | Me | Placed | SettingsChanged | ChunkHashes | Notice | Move | Groups;
+/** Painting is interrupted, because the board cannot save placements, or that is over. */
+export interface Outage {
+  readonly type: "outage";
+  readonly active: boolean;
+}
+
+export type ServerMessage =
+  Hello | Base | Frame | Heartbeat | Me | Placed | SettingsChanged | ChunkHashes | Notice | Move | Groups | Outage;
 
 /** A whole board at a tick: the body of GET api/v1/board. */
 export interface BoardBody {
@@ -263,6 +270,8 @@ function decodeMessage(r: Reader): ServerMessage {
       return { type: "move", withinMs: r.varint() };
     case 0x8b:
       return { type: "groups", followed: r.text(GROUP_ID_CHARS), followedVersion: r.varint(), pinned: r.text(GROUP_ID_CHARS), pinnedVersion: r.varint() };
+    case 0x8c:
+      return { type: "outage", active: r.flags(1) !== 0 };
     default:
       throw new Malformed("unknown message type");
   }

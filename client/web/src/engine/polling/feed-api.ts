@@ -20,6 +20,11 @@ export interface FeedConfig extends Config {
   readonly parsed: Settings; // the config's settings in the engine's form
 }
 
+/** A second of the live feed, with what its headers say. */
+export interface FeedSecond extends wire.Second {
+  readonly outage: boolean; // painting is interrupted
+}
+
 /** The answer to a request for a second that the node does not have. */
 export interface NoSecond {
   readonly epoch: string;
@@ -37,7 +42,7 @@ export type Place = Extract<wire.ClientMessage, { type: "place" }>;
 
 export interface FeedAPI {
   config(): Promise<FeedConfig>;
-  second(epoch: string, second: number): Promise<wire.Second | NoSecond>;
+  second(epoch: string, second: number): Promise<FeedSecond | NoSecond>;
   board(): Promise<Images>;
   chunk(chunk: number): Promise<Images>;
   me(): Promise<Me>;
@@ -102,7 +107,7 @@ export function createFeed(tools: FeedTools): FeedAPI {
       if (r.status === 404 && header(r, "Second") !== "") {
         return { epoch: header(r, "Epoch"), newest: Number(header(r, "Second")) };
       }
-      return tools.decodeSecond(await bytes(okOrThrow(r)));
+      return { ...tools.decodeSecond(await bytes(okOrThrow(r))), outage: header(r, "Outage") === "1" };
     },
 
     async board() {

@@ -15,7 +15,7 @@ import {
   CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, type Connection, type ConnectionEvents, type Message, type PollDeps,
 } from "../session-deps.ts";
 import { Timers } from "../timers.ts";
-import type { FeedConfig } from "./feed-api.ts";
+import type { FeedConfig, FeedSecond } from "./feed-api.ts";
 import { FeedSync } from "./feed-sync.ts";
 import { busyMs, SecondReader } from "./seconds.ts";
 
@@ -49,19 +49,25 @@ export class PollConnection implements Connection {
   readonly #deps: PollDeps;
   readonly #events: ConnectionEvents;
   readonly #timers: Timers;
+  readonly #lastUser: string;
   readonly #checks = new AnswerOrder();
   readonly #groupChecks = new AnswerOrder();
   #open = true;
   #config!: FeedConfig;
   #loadingConfig = false;
-  #second: wire.Second | null = null; // the newest second received
+  #second: FeedSecond | null = null; // the newest second received
   #me: Me | null = null; // the user as announced in Hello; null until then
+  #guessedUser = false; // an outage has kept the node from saying who the user is
   #turn = 0; // the highest turn number that the node has sent
   #banned = false; // whether the last status had a ban
   #waitsAsNewcomer = false; // whether the last status had a wait before the first tile
 
-  /** Starts to poll. The connection asks the node who the user is only if somebody may be signed in. */
-  constructor(deps: PollDeps, events: ConnectionEvents, mayBeSignedIn: boolean) {
+  /**
+   * Starts to poll. The connection asks the node who the user is only if somebody may be signed in. lastUser is the
+   * user of the previous connection, or "".
+   */
+  constructor(deps: PollDeps, events: ConnectionEvents, mayBeSignedIn: boolean, lastUser: string) {
+    this.#lastUser = lastUser;
     this.#deps = deps;
     this.#events = events;
     this.#timers = new Timers(deps.clock);
@@ -104,7 +110,11 @@ export class PollConnection implements Connection {
 
   /** Emits Hello, the newest second and the user's status, and starts the periodic requests. */
   async #emitHello(reader: SecondReader, mayBeSignedIn: boolean): Promise<void> {
-    const me = mayBeSignedIn ? await this.#deps.feed.me() : NOBODY;
+    // The request for the user needs the store. So during an outage, the previous user stays until it is over.
+    this.#guessedUser = mayBeSignedIn && this.#second!.outage;
+    let me = NOBODY;
+    if (this.#guessedUser) me = { ...NOBODY, user: this.#lastUser };
+    else if (mayBeSignedIn) me = await this.#deps.feed.me();
     if (!this.#open) return;
     this.#me = me;
     this.#emit({
@@ -113,14 +123,19 @@ export class PollConnection implements Connection {
       newFeedSync: (board, host) => new FeedSync(this.#deps, board, host),
     });
     this.#onSecond(this.#second!, reader);
-    this.#setStatus(me);
+    if (!this.#guessedUser) this.#setStatus(me);
     this.#scheduleWatcherReport(REPORT_EVERY_MS * this.#deps.random());
   }
 
-  #onSecond(second: wire.Second, { serverMs }: SecondReader): void {
+  #onSecond(second: FeedSecond, { serverMs }: SecondReader): void {
     if (second.settingsVersion > this.#config.settings.version) void this.#loadConfig();
     this.#emit({ type: "advice", poll: second.poll });
     this.#emit({ type: "second", second, serverMs });
+    this.#emit({ type: "outage", active: second.outage });
+    if (this.#guessedUser && !second.outage) {
+      this.#guessedUser = false;
+      this.#scheduleCheck(this.#crowdWaitMs(SETTINGS_CHECK_MS_PER_PERSON) * this.#deps.random());
+    }
   }
 
   /**

@@ -5,9 +5,9 @@
 // bound by much, the reader is late, and requests the next second at once. Eventually a request arrives early. The node
 // holds that request until its second ends, so its answer makes the bound exact.
 
-import type { Second } from "../../protocol/wire.ts";
 import type { Refused } from "../http.ts";
 import type { PollDeps } from "../session-deps.ts";
+import type { FeedSecond } from "./feed-api.ts";
 
 /** Each page waits a random time up to this long after the end of a second, so that few requests are held. */
 const DELAY_MS_MAX = 500;
@@ -46,7 +46,7 @@ export class SecondReader {
    * Passes seconds to `receive` while `open` returns true. A reader that has fallen behind skips to the newest second.
    * The promise rejects if requests keep failing, or if the board has another epoch.
    */
-  async read(open: () => boolean, receive: (s: Second) => void): Promise<void> {
+  async read(open: () => boolean, receive: (s: FeedSecond) => void): Promise<void> {
     const { clock, feed, nodeTime, random } = this.#deps;
     const delayMs = random() * DELAY_MS_MAX;
     let next = 0; // the second after the last one received; 0 if only the clock decides

@@ -43,6 +43,7 @@ export interface PlayerState {
   readonly connected: boolean; // see knowsPlayerState
   readonly frozen: boolean;
   readonly paused?: boolean;
+  readonly outage?: boolean; // see showsOutage
   readonly opensInMs: number; // until a frozen board opens; 0: not known
   readonly bannedUntilMs: number; // Unix milliseconds
   readonly pending: "sent" | "charged" | null;
@@ -64,6 +65,11 @@ export function isConnected(s: SessionState): boolean {
   return s.kind === "loading" || s.kind === "catchingUp" || s.kind === "live";
 }
 
+/** Reports whether the page says that painting is interrupted. On a frozen board, nobody paints anyway. */
+export function showsOutage(session: { outage: boolean; state: SessionState; settings: Settings | null }): boolean {
+  return session.outage && isConnected(session.state) && !session.settings?.frozen;
+}
+
 /** Reports whether the page knows when the user ("" if signed out) may place. A parked page keeps counting down. */
 export function knowsPlayerState(s: SessionState, user: string, cooldownKnown: boolean): boolean {
   return cooldownKnown ? isConnected(s) || s.kind === "parked" : isConnected(s) && user === "";
@@ -71,7 +77,7 @@ export function knowsPlayerState(s: SessionState, user: string, cooldownKnown: b
 
 /** Reports whether the user may place once the cooldown ends. Only then is its end announced. */
 export function mayPlace(s: PlayerState, wallMs: number): boolean {
-  return s.signedIn && !s.frozen && s.bannedUntilMs <= wallMs;
+  return s.signedIn && !s.frozen && !s.outage && s.bannedUntilMs <= wallMs;
 }
 
 /** The end time of a permanent ban. */
@@ -98,6 +104,7 @@ export function bannerWords(s: Settings, ban: Ban, plannedInMs: number, wallMs: 
 /** What the timer shows. wallMs is the time of day. */
 export function timerWords(s: PlayerState, wallMs: number): TimerWords {
   const clock = s.leftMs > 0 ? clockText(s.leftMs) : "";
+  if (s.outage) return { state: "frozen", text: t("timer.outage"), clock };
   if (s.pending === "sent") return { state: "sending", text: t("timer.sent"), clock };
   if (s.pending === "charged") return { state: "sending", text: t("timer.charged"), clock };
   if (!s.connected && s.leftMs === 0) return { state: "unknown", text: t("timer.unknown"), clock };

@@ -8,7 +8,8 @@ import { element, h, setText } from "../base/dom.ts";
 import { t } from "../base/i18n.ts";
 import type { UI } from "../base/ui.ts";
 import {
-  bannerWords, knowsPlayerState, mayPlace, timerAnnouncement, timerWords, type Ban, type PlayerState, type TimerWords,
+  bannerWords, knowsPlayerState, mayPlace, showsOutage, timerAnnouncement, timerWords, type Ban, type PlayerState,
+  type TimerWords,
 } from "../base/words.ts";
 import type { RemoteSession } from "./remote.ts";
 
@@ -76,7 +77,10 @@ export class Countdowns {
     // `text` says why the player cannot place, or when the board opens or closes. `countdown` is inMs in words, or "".
     const { text, left: countdown } = bannerWords(settings, this.#ban, inMs, nowMs);
     const willClose = countdown !== "" && !settings.frozen;
-    if (willClose) {
+    if (showsOutage(this.#session)) {
+      this.#ui.setBanners(settings.announcement, t("banner.outage"), "");
+      this.#ui.setClosing(0, "");
+    } else if (willClose) {
       // The player can still place, so the countdown goes into the header instead of a banner.
       this.#ui.setBanners(settings.announcement, "", countdown); // "" hides the banner, including its countdown
       this.#ui.setClosing(inMs, /* tooltip */ text);
@@ -108,6 +112,7 @@ export class Countdowns {
       connected: knowsPlayerState(state, user, cooldown.known),
       frozen: settings?.frozen === true || settings?.loading === true, // loading: an import or a restore is running
       paused: settings?.paused === true,
+      outage: showsOutage(this.#session),
       opensInMs: this.#opensOrClosesInMs(nowMs), // timerWords ignores this field while the board is open
       bannedUntilMs,
       pending: unsettled === null ? null : unsettledState,

@@ -65,7 +65,7 @@ export class RemoteSession {
   #unloadedChunks: ReadonlySet<number> = new Set();
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0,
-    hasBoard: false, polling: false, divergences: 0, announcedChanges: 0, leftMs: null, serverMs: null,
+    hasBoard: false, polling: false, outage: false, divergences: 0, announcedChanges: 0, leftMs: null, serverMs: null,
     turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [],
   };
 
@@ -108,6 +108,11 @@ export class RemoteSession {
   /** Whether the session polls for changes over HTTP, instead of using a websocket. */
   get polling(): boolean {
     return this.#status.polling;
+  }
+
+  /** Whether an outage of the server's store interrupts painting. */
+  get outage(): boolean {
+    return this.#status.outage;
   }
 
   /** How often the node's periodic heartbeat message showed that the engine's board differed from the node's. */
