@@ -54,8 +54,8 @@ func testDrain(t *testing.T, h *harness) {
 			t.Errorf("got %+v, want a move", m)
 		}
 	}
-	send(t, staying, &wire.Place{Nonce: 5})
-	if m, ok := next(t, staying).(*wire.Placed); !ok || m.Code != board.CodeDraining || m.Verdict != board.VerdictRefused {
+	send(t, staying, &wire.Place{Nonce: 5, Colour: 7})
+	if m, ok := next(t, staying).(*wire.Placed); !ok || m.Code != board.CodeDraining || m.Verdict != board.VerdictRefused || m.Colour != 7 {
 		t.Errorf("a placement after the move: %+v", m)
 	}
 	leaving.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(1000, ""), time.Now().Add(time.Second))

@@ -210,7 +210,7 @@ func TestSpectatorCannotPlace(t *testing.T) {
 	next(t, ws)
 	send(t, ws, &wire.Place{Nonce: 9, X: 1, Y: 2, Colour: 3})
 	m, ok := next(t, ws).(*wire.Placed)
-	if !ok || m.Verdict != board.VerdictRefused || m.Code != board.CodeSignIn || m.Nonce != 9 {
+	if !ok || m.Verdict != board.VerdictRefused || m.Code != board.CodeSignIn || m.Nonce != 9 || m.Colour != 3 {
 		t.Errorf("answer %+v", m)
 	}
 	h.wantNothingReceived()

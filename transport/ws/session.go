@@ -235,7 +235,7 @@ func (s *session) place(now time.Time, m *wire.Place) {
 	// The reader sends this refusal itself. In the subscriber's mailbox, a flood of them would delay all other answers.
 	if refusal, ok := s.server.deps.Sessions.Shed(s.id, m); ok {
 		s.metrics.message(m)
-		s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
+		s.sendRefusal(m, refusal)
 		return
 	}
 	if s.user.SignedOut(now) {
@@ -258,7 +258,15 @@ func (s *session) refuse(m *wire.Place, code board.Code, waitMs int64) {
 		At:      board.Point{X: m.X, Y: m.Y},
 		WaitMs:  waitMs,
 	}
-	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: outcome}))
+	s.sendRefusal(m, outcome)
+}
+
+// sendRefusal sends the refusal of a placement with the placement's colour, or with 0 if no palette can have that.
+func (s *session) sendRefusal(m *wire.Place, refusal board.PlaceOutcome) {
+	if m.Colour < board.PaletteMax {
+		refusal.Colour = board.Colour(m.Colour)
+	}
+	s.Send(wire.Prepare(&wire.Placed{PlaceOutcome: refusal}))
 }
 
 func (s *session) messageInterval() time.Duration {
