@@ -122,6 +122,7 @@ func (s *Session) run(conn *websocket.Conn) {
 	for attempt := 0; ; {
 		since := time.Now()
 		err := s.read(conn)
+		worked := time.Since(since) >= workedAfter && !s.awaitsBase()
 		moved := s.detach(conn)
 		if s.ctx.Err() != nil {
 			s.finish(ErrClosed)
@@ -132,7 +133,7 @@ func (s *Session) run(conn *websocket.Conn) {
 			s.finish(fmt.Errorf("client: the node does not understand this client: %w", err))
 			return
 		}
-		if time.Since(since) >= healthyAfter || moved || websocket.IsCloseError(err, wire.CloseRestart) {
+		if worked || moved || websocket.IsCloseError(err, wire.CloseRestart) {
 			attempt = 0
 		}
 		if conn, err = s.reconnect(&attempt, moved); err != nil {
@@ -140,6 +141,13 @@ func (s *Session) run(conn *websocket.Conn) {
 			return
 		}
 	}
+}
+
+// awaitsBase reports whether the node has yet to answer the subscription.
+func (s *Session) awaitsBase() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state == StateSubscribing && !s.tooLarge()
 }
 
 // reconnect tries until there is a connection. It returns an error when the session is over.

@@ -54,6 +54,30 @@ func TestSessionBacksOff(t *testing.T) {
 	})
 }
 
+// Some balancers end every websocket after 30 s. A node that fails at once must still get a growing pause.
+func TestSessionTrustsAConnectionThatHasWorked(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		s := n.session(mirrorAll)
+		const cuts = 20
+		for range cuts {
+			advance(20 * time.Second)
+			n.disconnectAll()
+			advance(DefaultBackoff.Base)
+			if state := s.State(); state != StateLive {
+				t.Fatalf("the state is %v, want a quick return", state)
+			}
+		}
+		before := s.Stats().Connects
+		for range 600 {
+			n.disconnectAll()
+			advance(time.Second)
+		}
+		if connects := s.Stats().Connects - before; connects > 120 {
+			t.Errorf("%d short connections in ten minutes, want one in 15 s on average", connects)
+		}
+	})
+}
+
 // TestLoadingIsReportedBeforeLive: the board's download cannot overtake the hook that announces it.
 func TestLoadingIsReportedBeforeLive(t *testing.T) {
 	withNode(t, func(t *testing.T, n *fakeNode) {

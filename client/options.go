@@ -194,8 +194,8 @@ const (
 	watchdogDefault = 75 * time.Second
 	// watchdogMin is the shortest read timeout, however frequent the heartbeats are.
 	watchdogMin = time.Second
-	// healthyAfter is how long a connection must last to reset the backoff.
-	healthyAfter = 30 * time.Second
+	// workedAfter is how long a connection must last to reset the backoff. Some balancers end every websocket after 30 s.
+	workedAfter = 5 * time.Second
 	// retryAfterDefault is how long Place waits for a final answer before it sends again.
 	retryAfterDefault = 5 * time.Second
 	// retryAfterMin is the shortest wait before a placement is sent again.

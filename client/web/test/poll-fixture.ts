@@ -36,7 +36,7 @@ export class PollFixture {
   watchers = 0;
   full = false;
   outage = false; // the store is down
-  sockets: "work" | "fail" | "hang" | "full" = "work";
+  sockets: "work" | "fail" | "hang" | "full" | "deaf" | "cut" = "work"; // the last two deliver Hello
   http: "works" | "down" | "busy" = "works";
   nodeMs = 1_800_000_000_300;
   tilesPerSecond = 0;
@@ -136,6 +136,13 @@ export class PollFixture {
   change(patch: Partial<PollFixture["settings"]>): void {
     this.settings = { ...this.settings, ...patch, version: this.settings.version + 1 };
     this.#socket?.message({ type: "settingsChanged", tick: 0, settings: parseSettings(this.settings) });
+  }
+
+  /** Ends the websocket as a balancer or a firewall does. */
+  cutSocket(): void {
+    const socket = this.#socket;
+    this.#socket = null;
+    socket?.closed(1006);
   }
 
   /** Stops the node for ms. It loses its seconds. */
@@ -241,16 +248,17 @@ export class PollFixture {
     const { sockets, model } = this;
     const cancel = this.clock.afterExactly(STEP_MS, () => {
       if (sockets === "hang") return;
-      if (sockets !== "work") return events.closed(sockets === "full" ? 1013 : 1006);
+      if (sockets === "fail" || sockets === "full") return events.closed(sockets === "full" ? 1013 : 1006);
       this.#socket = events;
       events.message({
         type: "hello", epoch: model.epoch, incarnation: model.incarnation, tick: 0, serverTimeMs: this.nodeMs, heartbeatMs: 5000, user: this.me.user,
         me: { turn: this.me.turn ?? 0, waitMs: 0 }, settings: parseSettings(this.settings),
       });
+      if (sockets === "cut") this.clock.afterExactly(1000, () => this.#socket === events && this.cutSocket());
     });
     return {
       send: (m) => this.clock.afterExactly(STEP_MS, () => {
-        if (this.#socket !== events) return;
+        if (this.#socket !== events || sockets === "deaf") return;
         if (m.type === "subscribe") events.message({ type: "base", tick: 0, resumed: false, chunks: model.base() });
         if (m.type === "repair") events.message(model.repair(m.chunks));
       }),

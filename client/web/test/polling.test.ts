@@ -231,6 +231,30 @@ for (const [sockets, attempts] of [["fail", 2], ["full", 1], ["hang", 1]] as con
   });
 }
 
+for (const sockets of ["deaf", "cut"] as const) {
+  test(`if websockets are ${sockets} after Hello, the page polls, seldom tries again, and returns when they work`, async () => {
+    const f = await withSockets(sockets).start();
+    await f.until(() => f.session.polling && f.converged, 20_000);
+    await f.run(300_000);
+    assert.ok(f.count("socket") < 10, `${f.count("socket")} attempts`);
+    await f.until(() => f.session.polling && f.converged, 40_000);
+    f.sockets = "work";
+    await f.until(() => !f.session.polling, 700_000);
+    await f.run(60_000);
+    assert.ok(f.converged && !f.session.polling);
+  });
+}
+
+test("if a balancer ends each websocket after 20 s, the page returns at once, and never polls", async () => {
+  const f = await withSockets("work").start();
+  for (let i = 0; i < 10; i++) {
+    await f.run(20_000);
+    f.cutSocket();
+    await f.until(() => f.converged, 1500);
+  }
+  assert.equal(f.count("second"), 0);
+});
+
 test("a page that has a board waits when its websocket is refused as busy, and polls only after the second refusal", async () => {
   const f = await withSockets("work").start();
   f.sockets = "full";

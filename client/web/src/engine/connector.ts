@@ -4,23 +4,28 @@
 
 import type { ClientMessage } from "../protocol/wire.ts";
 import {
-  CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, type Connection, type ConnectionEvents, type Message, type SessionDeps,
+  CLOSE_RESTART, CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, WORKED_MS_MIN, type Connection, type ConnectionEvents, type Message,
+  type SessionDeps,
 } from "./session-deps.ts";
 import { Timers } from "./timers.ts";
 
 /**
- * The page tries polling after this many websockets in a row have failed before Hello, or after this many were refused
- * as busy.
+ * The page tries polling after this many websockets in a row have failed before Hello, were cut soon after Hello,
+ * or were refused as busy.
  */
 const FAILURES_MAX = 2;
 // Waits, in milliseconds.
 const HANG_MS = 6000; // if no Hello arrives in this time, the page opens the other kind too
+const BASE_MS_MAX = 12_000; // if a websocket leaves the subscription unanswered this long, the page polls
 const SWITCH_MS_MIN = 3000; // the shortest wait before a switch, in which caches pick up the new /api/v1/config
 // Each page also waits a random part of the "spread", so that a crowd does not switch at once.
 const SWITCH_SPREAD_MS_MIN = 10_000;
 const SWITCH_SPREAD_MS_PER_PERSON = 1; // a thousand pages switch in a second
 const SWITCH_SPREAD_MS_MAX = 1_800_000; // a cap, because anybody can inflate the number of watchers
 const SWITCH_BACKOFF_MS_MAX = 600_000; // the spread doubles up to this while switches fail
+
+/** With these codes, the node itself has closed a websocket, so the network is not to blame. */
+const CLOSED_BY_NODE: readonly number[] = [CLOSE_RESTART, CLOSE_TRY_LATER, CLOSE_SIGNED_OUT];
 
 type Kind = "socket" | "poll";
 
@@ -38,14 +43,16 @@ export class Connector {
   readonly #timers: Timers;
   readonly #connections = new Map<Kind, Connection>();
   #events!: ConnectionEvents;
-  #currentKind: Kind = "socket"; // the kind that delivered the last Hello
+  #currentKind: Kind = "socket"; // the kind that delivered the last Hello, or that connect is to try first
   #hasHello = false; // a Hello has arrived since the last call of connect
   #everHadHello = false; // if true, the page has a board to show while it reconnects
   #triedBoth = false; // #openOtherKind has run since the last call of connect
   #busy = false; // since the last call of connect, the server has refused a connection as busy
   #socketFailures = 0; // websockets in a row that have failed before Hello, not counting refusals
   #socketRefusals = 0; // websockets that the server has refused as busy, since a websocket last worked
-  #switchAttempts = 0; // since the last successful switch
+  #socketCuts = 0; // websockets that were cut after Hello, since a websocket last worked
+  #socketWorked = false; // whether the current websocket has; see WORKED_MS_MIN
+  #switchAttempts = 0; // since a websocket last worked, or the page last followed a request to poll
   #user = ""; // of the last Hello
   #people = 0; // how many people are online
 
@@ -69,7 +76,7 @@ export class Connector {
   }
 
   #closeAll({ except }: { except?: Kind } = {}): void {
-    this.#timers.cancel("hang", "switch");
+    this.#timers.cancel("hang", "switch", "trial");
     for (const [kind, connection] of this.#connections) {
       if (kind === except) continue;
       connection.close();
@@ -97,13 +104,14 @@ export class Connector {
   #receive(kind: Kind, m: Message): void {
     if (m.type === "hello") {
       if (kind === "socket") this.#socketFailures = this.#socketRefusals = 0;
-      if (kind !== this.#currentKind) this.#switchAttempts = 0;
+      if (kind !== this.#currentKind && this.nodeWantsPolling) this.#switchAttempts = 0;
       this.#currentKind = kind;
       this.#hasHello = this.#everHadHello = true;
       this.#user = m.user;
       this.mayBeSignedIn ||= m.user !== "";
       this.#closeAll({ except: kind });
     }
+    if (kind === "socket") this.#judgeSocket(m);
     const current = this.#hasHello && kind === this.#currentKind;
     // A polling connection passes on which kind the node wants, in "advice" messages that it makes itself. Over a
     // websocket, the settings carry that wish.
@@ -116,6 +124,22 @@ export class Connector {
     // Each later advice is followed by a "second" message, which plans the switch.
     if (m.type !== "hello" && m.type !== "advice") this.#planSwitch();
     this.#events.message(m);
+  }
+
+  /** Finds out whether a websocket works. A firewall may let Hello pass, and then drop or cut what follows. */
+  #judgeSocket(m: Message): void {
+    if (m.type === "hello") {
+      this.#socketWorked = false;
+      this.#timers.after("trial", BASE_MS_MAX, () => {
+        this.#switchAttempts = Infinity; // each further trial stalls the page again, so the next one comes late
+        this.#open("poll");
+      });
+    } else if (m.type === "base" && !this.#socketWorked) {
+      this.#timers.after("trial", WORKED_MS_MIN, () => {
+        this.#socketWorked = true;
+        this.#socketCuts = this.#switchAttempts = 0;
+      });
+    }
   }
 
   /** Schedules a switch if the current kind is not the kind that the node wants. Otherwise it cancels the switch. */
@@ -157,6 +181,9 @@ export class Connector {
       else this.#onSocketFailed(busy);
       if (this.#connections.size > 0) return; // the other kind is still connecting
     }
+    const wasCut = this.#hasHello && kind === "socket" && !this.#socketWorked && !CLOSED_BY_NODE.includes(code);
+    if (wasCut) this.#socketCuts++;
+    if (wasCut && this.#socketCuts >= FAILURES_MAX) this.#currentKind = "poll";
     this.#closeAll();
     this.#events.closed(this.#busy && !this.#hasHello ? CLOSE_TRY_LATER : code);
   }

@@ -14,10 +14,18 @@ import type { ColouredTile } from "./scene.ts";
 
 /** Stands for a failure that has no close code, such as a timeout. */
 export const CLOSE_UNKNOWN = 0;
+/** The close code of a node that is stopping. */
+export const CLOSE_RESTART = 1012;
 /** The close code of a node that is too busy. */
 export const CLOSE_TRY_LATER = 1013;
 /** The close code of a node that has found no valid sign-in. */
 export const CLOSE_SIGNED_OUT = 4003;
+
+/**
+ * A connection has worked if the node has answered its subscription, and it has lasted this long after Hello. Some
+ * balancers end every websocket after 30 s.
+ */
+export const WORKED_MS_MIN = 5000;
 
 /** A message of the websocket, or of a connection that polls. */
 export type Message =

@@ -14,7 +14,7 @@ import { Board } from "./board.ts";
 import { Outage } from "./outage.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import {
-  CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, type Connection, type Message, type LiveFeedSync,
+  CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, WORKED_MS_MIN, type Connection, type Message, type LiveFeedSync,
   type SessionDeps, type SessionEvents, type SessionState, type Sync, type SyncHost,
 } from "./session-deps.ts";
 import { Silence } from "./silence.ts";
@@ -27,7 +27,6 @@ const BACKOFF_MS_BASE = 1000;
 const BACKOFF_MS_MAX = 30_000;
 const RECONNECT_MS_PER_PERSON = 0.1; // spreads the first reconnects of 100,000 people over 10 s
 const REQUEST_MS_PER_PERSON = 0.2; // spreads the requests of 100,000 people over 20 s
-const HEALTHY_MS_MIN = 30_000; // a connection that lasts this long resets the backoff
 const HEARTBEAT_MS_MIN = 1000; // the interval that Hello announces is clamped to this range
 const HEARTBEAT_MS_MAX = 120_000;
 const HEARTBEAT_GRACE_MS = 1000; // after waking, a heartbeat that is later than this counts as missed
@@ -62,7 +61,7 @@ export class Session {
   #lastMessageMs = 0;
   #helloMs = 0; // when the last Hello arrived
   #heartbeatMs = 15_000; // the interval between the node's heartbeats
-  #attempts = 0; // reconnects since the last healthy connection
+  #attempts = 0; // reconnects since the last connection that worked
   #online = 0; // people with a websocket, who would reconnect together. People who poll do not count
 
   readonly #timers: Timers;
@@ -250,7 +249,7 @@ export class Session {
 
   #onClose(code: number): void {
     const clock = this.#deps.clock;
-    if (this.#hasHello && clock.now() - this.#helloMs >= HEALTHY_MS_MIN) this.#attempts = 0;
+    if (this.subscribed && clock.now() - this.#helloMs >= WORKED_MS_MIN) this.#attempts = 0;
     this.#disconnect();
     if (CLOSE_PROTOCOL_ERRORS.includes(code)) {
       this.#setState({ kind: "stopped" });
