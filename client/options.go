@@ -194,7 +194,8 @@ const (
 	watchdogDefault = 75 * time.Second
 	// watchdogMin is the shortest read timeout, however frequent the heartbeats are.
 	watchdogMin = time.Second
-	// workedAfter is how long a connection must last to reset the backoff. Some balancers end every websocket after 30 s.
+	// workedAfter is how long a connection must last to reset the backoff.
+	// Some balancers end every websocket after 30 s.
 	workedAfter = 5 * time.Second
 	// retryAfterDefault is how long Place waits for a final answer before it sends again.
 	retryAfterDefault = 5 * time.Second

@@ -49,7 +49,7 @@ func TestBalanceSpreadsSessions(t *testing.T) {
 		for _, n := range plan.Nodes {
 			counted += n.Sessions
 		}
-		return counted == crowd && slices.ContainsFunc(plan.Nodes, func(n board.NodeLoad) bool { return n.Surplus() > 0 })
+		return counted == crowd && !plan.Empty()
 	})
 	before, began := sessions(), time.Now()
 	o.ctl(nil, "cluster", "balance", "--yes")

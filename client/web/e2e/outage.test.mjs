@@ -27,7 +27,8 @@ const record = (page) => page.evaluate(() => {
     window.seen_.add(document.getElementById("status").dataset.state);
     for (const toast of document.querySelectorAll(".toast")) window.seen_.add(toast.textContent);
   };
-  new MutationObserver(note).observe(document.body, { subtree: true, childList: true, attributeFilter: ["data-state"] });
+  const changes = { subtree: true, childList: true, attributeFilter: ["data-state"] };
+  new MutationObserver(note).observe(document.body, changes);
 });
 
 check("pages are live, and a tile waits in the queue", async () => {

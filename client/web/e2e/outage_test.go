@@ -42,7 +42,8 @@ func TestOutageOfAnOwner(t *testing.T) {
 		t.Skip("a cluster on Cassandra has no edges")
 	}
 	gossip, remote := testport.Browser.Free(t), testport.Browser.Free(t)
-	owner := startServer(t, cooldown, "--width=100", "--height=100", "--gossip-listen", gossip, "--remote-listen", remote)
+	owner := startServer(t, cooldown, "--width=100", "--height=100",
+		"--gossip-listen", gossip, "--remote-listen", remote)
 	edge := startServer(t, cooldown, "--edge-of", remote, "--data-dir", owner.data)
 	edge.data = owner.data // has the admin token
 	runScript(t, edge, "outage.test.mjs", t.ArtifactDir(), "PLACED_STORE_CONTROL_URL="+owner.control(t))

@@ -50,7 +50,7 @@ test("after a reconnect, an outage goes on only if the new node confirms it", as
     f.hello();
     if (confirmed) f.receive({ type: "outage", active: true });
     f.clock.advance(5000);
-    assert.equal(f.session.outage.active, confirmed);
+    assert.equal(f.session.outage, confirmed);
   }
   assert.deepEqual(f.log.filter((event) => event.startsWith("outage")), ["outage", "outage over"]);
 });
@@ -61,7 +61,7 @@ test("a polling page keeps its user and their tile through an outage, even if it
   await f.start();
   f.session.placements.place(60, 60, 4);
   f.outage = true;
-  await f.until(() => f.session.outage.active);
+  await f.until(() => f.session.outage);
   f.session.reconnect();
   await f.run(60_000);
   assert.deepEqual([f.session.state.kind, f.session.user, f.placements.length], ["live", "ann", 0]);
@@ -75,7 +75,7 @@ test("a polling page that opens during an outage learns its user afterwards", as
   f.me = { user: "ann", anonymous: false, turn: 2, wait_ms: 0 };
   f.outage = true;
   await f.start();
-  assert.ok(f.session.outage.active);
+  assert.ok(f.session.outage);
   f.outage = false;
   await f.until(() => f.session.user === "ann");
 });

@@ -69,7 +69,7 @@ export class PollFixture {
         subscription: ignore, settings: ignore, me: ignore, pending: ignore, alreadyRight: ignore, held: ignore, placedElsewhere: ignore,
         state: (s) => this.log.push(s.kind === "waiting" && s.busy ? "busy" : s.kind),
         online: (people) => void (this.people = people),
-        outage: (active) => this.log.push(active ? "outage" : "outage over"),
+        outage: () => this.log.push(this.session.outage ? "outage" : "outage over"),
         groups: (m) => this.log.push(`groups ${m.followed},${m.pinned}`),
         groupsEdited: (groups) => this.log.push(`edited ${groups[0]!.id}`),
         accepted: () => this.log.push("accepted"),

@@ -71,7 +71,7 @@ export class Fixture {
         settings: () => {},
         me: () => {},
         online: () => {},
-        outage: (active) => this.log.push(active ? "outage" : "outage over"),
+        outage: () => this.log.push(this.session.outage ? "outage" : "outage over"),
         groups: () => {},
         groupsEdited: () => {},
         pending: () => {},

@@ -51,7 +51,6 @@ export class Connector {
   #socketFailures = 0; // websockets in a row that have failed before Hello, not counting refusals
   #socketRefusals = 0; // websockets that the server has refused as busy, since a websocket last worked
   #socketCuts = 0; // websockets that were cut after Hello, since a websocket last worked
-  #socketWorked = false; // whether the current websocket has; see WORKED_MS_MIN
   #switchAttempts = 0; // since a websocket last worked, or the page last followed a request to poll
   #user = ""; // of the last Hello
   #people = 0; // how many people are online
@@ -129,14 +128,12 @@ export class Connector {
   /** Finds out whether a websocket works. A firewall may let Hello pass, and then drop or cut what follows. */
   #judgeSocket(m: Message): void {
     if (m.type === "hello") {
-      this.#socketWorked = false;
       this.#timers.after("trial", BASE_MS_MAX, () => {
         this.#switchAttempts = Infinity; // each further trial stalls the page again, so the next one comes late
         this.#open("poll");
       });
-    } else if (m.type === "base" && !this.#socketWorked) {
+    } else if (m.type === "base") {
       this.#timers.after("trial", WORKED_MS_MIN, () => {
-        this.#socketWorked = true;
         this.#socketCuts = this.#switchAttempts = 0;
       });
     }
@@ -181,9 +178,10 @@ export class Connector {
       else this.#onSocketFailed(busy);
       if (this.#connections.size > 0) return; // the other kind is still connecting
     }
-    const wasCut = this.#hasHello && kind === "socket" && !this.#socketWorked && !CLOSED_BY_NODE.includes(code);
-    if (wasCut) this.#socketCuts++;
-    if (wasCut && this.#socketCuts >= FAILURES_MAX) this.#currentKind = "poll";
+    if (this.#timers.has("trial") && !CLOSED_BY_NODE.includes(code)) { // cut before it has worked
+      this.#socketCuts++;
+      if (this.#socketCuts >= FAILURES_MAX) this.#currentKind = "poll";
+    }
     this.#closeAll();
     this.#events.closed(this.#busy && !this.#hasHello ? CLOSE_TRY_LATER : code);
   }

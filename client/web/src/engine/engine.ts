@@ -88,7 +88,7 @@ export class Engine {
         me: () => emit({ kind: "me" }),
         renamed: (former) => emit({ kind: "renamed", former }),
         online: (people) => emit({ kind: "online", people }),
-        outage: (active) => emit({ kind: "outage", active }),
+        outage: () => emit({ kind: "outage" }),
         groups: (groups) => emit({ kind: "groups", groups }),
         groupsEdited: (groups) => emit({ kind: "groupsEdited", groups }),
         pending: () => emit({ kind: "pending" }),
@@ -241,7 +241,7 @@ export class Engine {
       settings, epoch, user, bannedUntilMs, hasBoard, polling, divergences, announcedChanges: this.#session.announcedChanges,
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       turns: turnCounter.turns, pending: pending.all, queue, undoLeftMs,
-      outage: this.#session.outage.active,
+      outage: this.#session.outage,
       unloadedChunks: [...this.#changes.missing, ...incomplete],
     };
   }

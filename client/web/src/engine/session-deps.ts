@@ -133,7 +133,7 @@ export interface SessionEvents {
   renamed(former: string): void;
   online(people: number): void;
   /** An outage has interrupted painting, or has ended. */
-  outage(active: boolean): void;
+  outage(): void;
   /**
    * The newest versions of the group that the user follows, and of the group that the host has pinned for everybody.
    * They come after each Hello, and after each change.

@@ -11,7 +11,6 @@ import { sameWord, type Word } from "../protocol/hash.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
 import { Board } from "./board.ts";
-import { Outage } from "./outage.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import {
   CLOSE_SIGNED_OUT, CLOSE_TRY_LATER, CLOSE_UNKNOWN, WORKED_MS_MIN, type Connection, type Message, type LiveFeedSync,
@@ -31,6 +30,7 @@ const HEARTBEAT_MS_MIN = 1000; // the interval that Hello announces is clamped t
 const HEARTBEAT_MS_MAX = 120_000;
 const HEARTBEAT_GRACE_MS = 1000; // after waking, a heartbeat that is later than this counts as missed
 const SILENT_HEARTBEATS_MAX = 2.5; // a connection that is silent for this many heartbeat intervals is dropped
+const OUTAGE_CONFIRM_MS_MAX = 2000; // an outage that the node has not confirmed this long after Hello is over
 const SETTINGS_ACTIVE_MS = 1000; // the usual time until new settings reach the node that counts the user's turns
 
 const LIVE: SessionState = { kind: "live" };
@@ -43,7 +43,8 @@ const CLOSE_FLOOD = 4000; // the page has sent too many messages
 export class Session {
   readonly board = new Board();
   readonly placements: Placements;
-  readonly outage: Outage;
+  /** Whether an outage of the store interrupts painting. Without a connection, this is what the last one has said. */
+  outage = false;
   readonly #deps: SessionDeps;
   readonly #events: SessionEvents;
   #state: SessionState = { kind: "connecting" };
@@ -83,7 +84,6 @@ export class Session {
         if (this.#state.kind === "live") this.#setState(this.#liveState);
       },
     });
-    this.outage = new Outage(this.#timers, () => this.#onOutageChanged());
     const send = (m: wire.ClientMessage) => {
       if (m.type === "place") this.#silence.expectAnswer();
       this.#connection?.send(m);
@@ -105,7 +105,7 @@ export class Session {
         return session.#state.kind === "live";
       },
       get outage() {
-        return session.outage.active;
+        return session.outage;
       },
       send,
       colourAt: (x, y) => (this.subscribed && this.board.knows(chunkOf(x, y)) ? this.board.colourAt(x, y) : null),
@@ -243,7 +243,7 @@ export class Session {
     this.#connection = null;
     this.#sync.stop();
     this.#silence.reset();
-    this.#timers.cancel("reconnect", "watchdog", "place", "turns", "outage"); // other files set the last three
+    this.#timers.cancel("reconnect", "watchdog", "outage", "place", "turns"); // other files set the last two
     connection?.close();
   }
 
@@ -299,7 +299,7 @@ export class Session {
       case "groups":
         return this.#events.groups(m);
       case "outage":
-        return this.outage.set(m.active);
+        return this.#setOutage(m.active);
       case "move": // the node asks the page to reconnect within withinMs; jitter spreads the reconnects
         if (m.withinMs === 0) { // the user's name or role has changed
           if (!m.otherAccount) this.expectRename();
@@ -327,7 +327,7 @@ export class Session {
     this.#helloMs = this.#lastMessageMs;
     this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
     this.#checkTimeout();
-    this.outage.connected();
+    if (this.outage) this.#timers.after("outage", OUTAGE_CONFIRM_MS_MAX, () => this.#setOutage(false));
     if (this.#epoch === null || !sameWord(this.#epoch, m.epoch)) this.#resetBoard();
     if (m.user !== this.#user) this.#setUser(m.user);
     this.#renameExpected = false;
@@ -414,11 +414,13 @@ export class Session {
     this.#feedSync!.receive(s);
   }
 
-  #onOutageChanged(): void {
-    const { active } = this.outage;
+  #setOutage(active: boolean): void {
+    this.#timers.cancel("outage");
+    if (active === this.outage) return;
+    this.outage = active;
     // All tiles that became due during the outage are waiting. Jitter keeps them from arriving together.
     if (!active) this.placements.resumeIn(this.#online * REQUEST_MS_PER_PERSON * this.#deps.random());
-    this.#events.outage(active);
+    this.#events.outage();
   }
 
   /**

@@ -60,10 +60,9 @@ export type Answer = PlaceResult | boolean | Point | null;
  * An event of the session (see SessionEvents), or the answer to a call. "drawn" says that the first board is on screen.
  */
 export type EngineEvent =
-  | { readonly kind: "state" | "me" | "pending" | "drawn" }
+  | { readonly kind: "state" | "me" | "pending" | "drawn" | "outage" }
   | { readonly kind: "settings"; readonly settings: Settings }
   | { readonly kind: "online"; readonly people: number }
-  | { readonly kind: "outage"; readonly active: boolean }
   | { readonly kind: "groups"; readonly groups: Groups }
   | { readonly kind: "groupsEdited"; readonly groups: readonly GroupVersion[] }
   | { readonly kind: "renamed"; readonly former: string }

@@ -55,13 +55,6 @@ export class ConnectionStatus {
     this.#setConnected(isConnected(state) && state.kind !== "loading");
   }
 
-  /** Tells the player that an outage is over. */
-  outageEnded(): void {
-    const { session, ui } = this.#page;
-    ui.dismiss(t("refusal.store"));
-    if (!session.settings?.frozen) ui.toast(t("status.resumed"));
-  }
-
   /** Shows the number of people. It replaces the number in a config that is still on its way. */
   setOnline(people: number): void {
     this.#onlineRequest++;

@@ -212,7 +212,7 @@ class Page {
       case "state":
         return this.#showState();
       case "outage":
-        if (!event.active) this.#status.outageEnded();
+        if (!this.#session.outage && !this.#session.settings?.frozen) this.#ui.toast(t("status.resumed"));
         return this.#showState();
       case "settings":
         return this.#onSettings(event.settings);

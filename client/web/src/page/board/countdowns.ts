@@ -78,7 +78,7 @@ export class Countdowns {
     const { text, left: countdown } = bannerWords(settings, this.#ban, inMs, nowMs);
     const willClose = countdown !== "" && !settings.frozen;
     if (showsOutage(this.#session)) {
-      this.#ui.setBanners(settings.announcement, t("banner.outage"), "");
+      this.#ui.setBanners(settings.announcement, `${t("status.outage")}. ${t("refusal.store")}`, "");
       this.#ui.setClosing(0, "");
     } else if (willClose) {
       // The player can still place, so the countdown goes into the header instead of a banner.
