@@ -1212,6 +1212,8 @@ export type ClusterReport = {
     readonly stopped?: readonly string[];
     /** @description What most nodes wait for, such as `processors` or `store`. No machine is at fault then. */
     readonly overloaded?: readonly string[];
+    /** @description No node can use the store, so nobody can place or change anything. A slow store is not down. */
+    readonly store_down?: boolean;
 };
 export type Fault = {
     /** @description Address of a node or a Cassandra host. That of a refused node has no port. */
@@ -1373,6 +1375,8 @@ export type Status = {
     } | null;
     /** @description What an operator should look at: limits that turned people away in the last ten minutes, a proxy that hides its visitors. */
     readonly warnings: readonly string[];
+    /** @description No node can use the store, so nobody can place or change anything. A slow store is not down. */
+    readonly store_down?: boolean;
     readonly backup?: BackupStatus;
     readonly upgrade?: UpgradeReport;
     readonly access?: Access;
