@@ -4145,6 +4145,7 @@ components:
         auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
+        room_id: {type: string, description: Opaque. It changes with the room code.}
         captcha: {$ref: "#/components/schemas/CaptchaWidget"}
         invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
@@ -4302,6 +4303,7 @@ components:
         auth: {type: string, enum: [open, invite, accounts, jwt, proxy], description: The sign-in mode.}
         accounts: {type: array, items: {type: object, required: [id, title], properties: {id: {type: string}, title: {type: string}}}}
         room: {type: boolean, description: New players need the room code.}
+        room_id: {type: string, description: Opaque. It changes with the room code.}
         captcha: {$ref: "#/components/schemas/CaptchaWidget"}
         invites_only: {$ref: "#/components/schemas/SettingInvitesOnly"}
         keep_names: {type: boolean, description: A chosen name belongs to whoever takes it first.}
