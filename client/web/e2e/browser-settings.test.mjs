@@ -260,6 +260,7 @@ check("signing out or losing the cookie gives a new anonymous name, also under t
   };
   await page.click("#account");
   await page.click("#sign-out");
+  await page.click("#account-confirm"); // the link was never saved
   const first = await anonymous();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null, null, WAIT);
   await page.context().clearCookies();

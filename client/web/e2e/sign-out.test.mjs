@@ -116,7 +116,10 @@ for (const [i, board] of BOARDS.entries()) {
 
     await first.bringToFront();
     await first.tap("#account");
-    await reloading([first, second], () => first.tap("#sign-out"));
+    await reloading([first, second], async () => {
+      await first.tap("#sign-out");
+      if (signIn === byName) await first.click("#account-confirm"); // only the link leads back to a chosen name
+    });
     for (const tab of [first, second]) {
       await (isPrivate ? assertShutOut(tab) : waitLive(tab));
       assert.doesNotMatch(await tab.content(), new RegExp(ann));

@@ -3,6 +3,7 @@
 import { h, Refused, t } from "../../app.js";
 import { closeOnBackdrop } from "../../page/base/backdrop.ts";
 import { qrCode } from "../share/qr.ts";
+import { setLinkSaved } from "./link-saved.ts";
 
 /** A part of the dialog; false leaves it out. */
 export type Part = Node | false;
@@ -82,12 +83,15 @@ async function attempt(action: () => Promise<void>): Promise<void> {
   }
 }
 
-/** Asks before an action that cannot be undone. The focus starts on Back. */
-export function confirm(label: string, texts: string[], back: () => void, action: () => Promise<void>): void {
+/** Asks before an action that cannot be undone. The focus starts on the first of the controls, or on Back. */
+export function confirm(
+  label: string, texts: string[], back: () => void, action: () => Promise<void>, ...controls: Part[]
+): void {
   const yes = button("account-confirm", label, action);
   yes.className = "primary";
   const [text = "", ...more] = texts;
-  show({ title: t("account.question", { action: label }), text, parts: more.map((line) => h("p", {}, line)), actions: [yes], back });
+  const parts = [...more.map((line) => h("p", {}, line)), ...controls];
+  show({ title: t("account.question", { action: label }), text, parts, actions: [yes], back });
 }
 
 /** Reports whether a request has failed in the server's store, so that it may have taken effect. */
@@ -120,10 +124,14 @@ export function field(id: string, label: string, attributes: Record<string, stri
   return { input, row: h("label", {}, label, input), value: () => input.value.trim() };
 }
 
-/** The player's own link. It stays hidden until they ask, because their screen may be on a stream. */
-export function linkPanel(link: string, revealed = false): HTMLElement {
+/**
+ * The player's own link. It stays hidden until they ask, because their screen may be on a stream.
+ * A new link is shown at once, and counts as unsaved.
+ */
+export function linkPanel(link: string, isNew = false): HTMLElement {
+  if (isNew) setLinkSaved(false);
   const text = field("my-link", t("account.myLink"), { value: link, readonly: true });
-  const shown = h("div", { role: "status" }, revealed ? text.row : "");
+  const shown = h("div", { role: "status" }, isNew ? text.row : "");
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(link);
@@ -132,6 +140,7 @@ export function linkPanel(link: string, revealed = false): HTMLElement {
       text.input.select();
       if (!document.execCommand("copy")) return;
     }
+    setLinkSaved(true);
     shown.replaceChildren(t("account.copied"));
   };
   const showCode = async () => shown.replaceChildren(await qrCode(link, t("account.qr")), text.row);

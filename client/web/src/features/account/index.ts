@@ -11,9 +11,10 @@ import {
   CARD_CODE_LENGTH, cardField, isWrittenAsCardCode, lettersOf, mayBeCardCode, ROOM_CODE_LENGTH, sendCard,
 } from "./card-code.ts";
 import { goToDestination, restoreDestination, saveDestination } from "./destination.ts";
-import { button, close, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
+import { button, close, confirm, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
 import { hideGate } from "./gate.ts";
+import { isLinkSaved, setLinkSaved } from "./link-saved.ts";
 import { appAdvice, explainCookies } from "./obstacles.ts";
 import { isExternal, ownAccountButtons } from "./own-account.ts";
 import { redeemPass } from "./projector-pass.ts";
@@ -271,8 +272,16 @@ class Steps {
     return ownAccountButtons(this.#page, this.#state, () => this.start());
   }
 
+  /** The button asks first if the player would have no way back to their name. A provider is such a way. */
   #signOut(): HTMLElement {
-    return button("sign-out", t("account.signOut"), () => post("../logout").then(() => this.#page.leave()));
+    const { auth, link } = this.#state;
+    const label = t("account.signOut");
+    const signOut = () => post("../logout").then(() => this.#page.leave());
+    return button("sign-out", label, async () => {
+      if (link === "" || auth === "accounts" || isLinkSaved()) return signOut();
+      const loss = t("account.signOutLoses", { user: nameOf(this.#state) });
+      confirm(label, [loss], () => this.start(), signOut, linkPanel(link));
+    });
   }
 
   /** Signs in and greets a player. The desk greets hosts and moderators. Another player's time in this browser ends. */
@@ -286,12 +295,15 @@ class Steps {
       this.#enter();
       if (greeting !== "") this.#page.toast(greeting);
     }
-    setArriving(who.role !== undefined); // last, because leaving empties the tab's storage
+    // These come last, because leaving empties the storage.
+    setLinkSaved(true);
+    setArriving(who.role !== undefined);
   }
 
   /** Signs in without a greeting. */
   async #send(path: string, change?: Change): Promise<void> {
     await this.#post(path);
+    setLinkSaved(false);
     this.#enter(change);
   }
 
