@@ -82,6 +82,8 @@ check("a link keeps its spot, and the minimap shows the tiles that are out of si
 
 check("the host's link says so and opens the guide, and a reload does too until the host hides the desk", async () => {
   await followLink(laptop, new URL(readFileSync(process.env.PLACED_HOST_LINK_FILE, "utf8").trim()).hash);
+  await waitText(laptop, "#account-text", "You have placed tiles here as anon");
+  await laptop.click("#sign-in-submit");
   await waitText(laptop, "#account-title", "You are the host");
   ignoreFaults(/422/); // the link's request for a name
   await shot(laptop, "plain-host-name");

@@ -1,10 +1,10 @@
 // Signing in and out: by a chosen name, a personal link, a room code, or an account at a provider.
 
-import { addTexts, h, Refused, t, url, userWords } from "../../app.js";
+import { addTexts, h, Refused, request, t, url, userWords } from "../../app.js";
 import { keepsCookies } from "../../page/base/cookies.ts";
 import { isStaff } from "../../page/base/dom.ts";
 import type { AccountPage, Change } from "../../page/features.ts";
-import type { SignedIn } from "../../protocol/api.gen.ts";
+import type { Me, SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { noteLink, postAsNewcomer } from "./captcha.ts";
 import {
@@ -40,7 +40,7 @@ export async function open(page: AccountPage, hash: string): Promise<void> {
     hideGate();
     page.changed(change);
   };
-  const steps = new Steps({ ...page, changed }, state);
+  const steps = new Steps({ ...page, changed }, state, state.anonymous && (await hasPlaced()));
   const link = new URLSearchParams(hash.slice(1));
   const [invite, room, name, failure] = ["invite", "room", "name", "sign-in"].map((key) => link.get(key) ?? undefined);
   const typed = link.get("typed"); // at the gate of a private board
@@ -54,6 +54,16 @@ export async function open(page: AccountPage, hash: string): Promise<void> {
   } catch (err) {
     steps.start();
     showError(errorWords(err));
+  }
+}
+
+/** Reports whether the signed-in user has placed a tile; if in doubt, yes. */
+async function hasPlaced(): Promise<boolean> {
+  try {
+    const { turn = 1 }: Me = await (await request("me", { cache: "no-store" })).json();
+    return turn > 1;
+  } catch {
+    return true;
   }
 }
 
@@ -74,11 +84,13 @@ const nameOf = (who: Pick<State, "user" | "display_name">) => userWords(who.disp
 class Steps {
   readonly #page: AccountPage;
   readonly #state: State;
+  readonly #hasAnonymousTiles: boolean; // a link or a card would abandon them
   #entered = false; // this dialog has got an anonymous identity
 
-  constructor(page: AccountPage, state: State) {
+  constructor(page: AccountPage, state: State, hasAnonymousTiles: boolean) {
     this.#page = page;
     this.#state = state;
+    this.#hasAnonymousTiles = hasAnonymousTiles;
   }
 
   /** Shows the step that fits the board and the user. */
@@ -163,10 +175,14 @@ class Steps {
     const card = cardField("invite", t("account.invite"), typed);
     show({
       text: t(isOnlyWay ? "account.byInvite" : "account.byCard"),
-      parts: [card.row],
+      parts: [card.row, this.#hasAnonymousTiles && h("p", {}, this.#abandonText())],
       submit: () => this.#useCard(card.value()),
       ...(!isOnlyWay && { back: () => this.start() }),
     });
+  }
+
+  #abandonText(): string {
+    return t("account.abandons", { user: nameOf(this.#state) });
   }
 
   #cardButton(): HTMLElement {
@@ -200,11 +216,13 @@ class Steps {
     }
   }
 
-  /** On an open board, the cookie may be the only proof of a name. So a link replaces it only after the player agrees. */
+  /** The cookie may be the only proof of a name, or of anonymous tiles. A link then replaces it only if the player agrees. */
   async followInvite(invite: string): Promise<void> {
     const { auth, link } = this.#state;
-    if (auth !== "open" || link === "" || link.endsWith(`=${invite}`)) return this.#useInvite(invite);
-    show({ text: t("account.switch", { user: nameOf(this.#state) }), parts: [linkPanel(link)], submit: () => this.#useInvite(invite) });
+    const submit = () => this.#useInvite(invite);
+    if (this.#hasAnonymousTiles) return show({ text: this.#abandonText(), parts: [], submit });
+    if (auth !== "open" || link === "" || link.endsWith(`=${invite}`)) return submit();
+    show({ text: t("account.switch", { user: nameOf(this.#state) }), parts: [linkPanel(link)], submit });
   }
 
   async #useInvite(invite: string): Promise<void> {
