@@ -93,6 +93,12 @@ class Steps {
     this.#hasAnonymousTiles = hasAnonymousTiles;
   }
 
+  /** Whether the room code would let this visitor in. */
+  get #needsRoomCode(): boolean {
+    const { room, invites_only, user } = this.#state;
+    return room === true && !invites_only && user === "";
+  }
+
   /** Shows the step that fits the board and the user. */
   start(): void {
     const { auth, user, anonymous, invites_only } = this.#state;
@@ -176,7 +182,10 @@ class Steps {
     show({
       text: t(isOnlyWay ? "account.byInvite" : "account.byCard"),
       parts: [card.row, this.#hasAnonymousTiles && h("p", {}, this.#abandonText())],
-      submit: () => this.#useCard(card.value()),
+      submit: async () => {
+        const isRoomCode = this.#needsRoomCode && lettersOf(card.value()).length === ROOM_CODE_LENGTH;
+        return isRoomCode ? this.enterRoom(card.value()) : this.#useCard(card.value());
+      },
       ...(!isOnlyWay && { back: () => this.start() }),
     });
   }
@@ -207,7 +216,7 @@ class Steps {
 
   /** Acts on a code that was typed outside the dialog. The dialog opens only to correct it, or to ask for more. */
   async followTyped(typed: string): Promise<void> {
-    if (this.#state.room && lettersOf(typed).length === ROOM_CODE_LENGTH) return this.enterRoom(typed);
+    if (this.#needsRoomCode && lettersOf(typed).length < CARD_CODE_LENGTH) return this.enterRoom(typed);
     try {
       await this.#useCard(typed);
     } catch (err) {
