@@ -13,7 +13,9 @@ const dialog = h("dialog", { id: "account-dialog", "aria-labelledby": "account-t
 document.body.append(dialog);
 closeOnBackdrop(dialog);
 dialog.addEventListener("close", () => {
-  if (!dialog.open) dialog.replaceChildren(); // it may hold the personal link
+  if (dialog.open) return;
+  dialog.replaceChildren(); // it may hold the personal link
+  document.querySelector<HTMLElement>("#gate:not([hidden]) :is(input, button)")?.focus();
 });
 
 let busy = false;
