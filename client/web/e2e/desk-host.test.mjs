@@ -131,6 +131,7 @@ check("announcement, cooldown, size, downloads and health", async () => {
   await settings({ width: 1100 });
   await confirmStep(host);
   await waitVisible(host, "Not saved: e2e has changed");
+  assert.equal(await host.getByLabel("Width").inputValue(), "500", "the typed size stays");
   for (const width of [500, 1000]) {
     await host.getByLabel("Width").fill(String(width));
     await press(host, "Preview");

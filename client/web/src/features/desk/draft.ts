@@ -4,6 +4,7 @@ import { h, Refused, t } from "../../app.js";
 import type { SettingsPatch, SettingsRecord } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { editedOnly } from "./edits.ts";
+import type { Change } from "./schedule.ts";
 import { codeOf } from "./server.ts";
 import { DRAFT_MARK, type Child } from "./widgets.ts";
 
@@ -20,7 +21,12 @@ export class Draft {
     this.#shown = this.#seen = shown;
     const mark = () => this.#form.setAttribute(DRAFT_MARK, "");
     this.#form.addEventListener("input", mark);
-    this.#form.addEventListener("click", (e) => (e.target as Element).closest("button") && mark());
+    this.#form.addEventListener("click", (e) => (e.target as Element).closest("button:not([type=submit])") && mark());
+  }
+
+  /** The settings that the next save may replace. */
+  get seen(): SettingsRecord {
+    return this.#seen;
   }
 
   /** Fills the form and returns it. From the first edit until the save, polling does not rebuild it. */
@@ -35,14 +41,24 @@ export class Draft {
   }
 
   /** Saves a patch. If somebody else has changed the same settings, it warns instead. The next save then goes ahead. */
-  async save(patch: SettingsPatch, seen = this.#seen): Promise<void> {
+  save(patch: SettingsPatch, seen = this.#seen): Promise<void> {
+    return this.apply({ patch }, seen);
+  }
+
+  /** Like save, for a change that may also alter the plan. */
+  async apply(change: Change, seen = this.#seen): Promise<void> {
     try {
-      await this.#desk.save({ patch }, seen);
+      await this.#desk.save(change, seen);
     } catch (err) {
       if (codeOf(err) !== "stale") throw err;
       this.#seen = this.#desk.settings;
       throw new Refused(t("desk.staleDraft"), "stale");
     }
+    this.end();
+  }
+
+  /** Lets polling rebuild the form again. Call this if a step has saved the form's values. */
+  end(): void {
     this.#seen = this.#desk.settings;
     this.#form.removeAttribute(DRAFT_MARK);
     this.#desk.onChange();

@@ -8,32 +8,36 @@ import { paletteChoice, swatches, withinLimit } from "../setup/colours.ts";
 import { extended, missing, PRESETS } from "../setup/palettes.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
+import { Draft } from "./draft.ts";
 import { ALL, changeNow, grown, isGrowth, planArea, planColours, planSize, stateAt } from "./growth-plan.ts";
 import { wholeBoard } from "./scope.ts";
 import { plannedList } from "./timetable.ts";
 import { futureMs, timeInput, zoneHint } from "./times.ts";
 import {
-  check, field, hint, numberInput, openAreaText, rectText, row, section, sizeText, timeText, type Child, type Part,
+  check, field, hint, numberInput, openAreaText, rectText, row, sectionOf, sizeText, timeText, type Child, type Part,
 } from "./widgets.ts";
 
 /** The step that plans a larger size proposes sides that are this many times as long. */
 const PROPOSED_GROWTH = 1.5;
 
 export function sizeSection(desk: Desk): Part {
-  const build = () => [
-    sizeForm(desk),
+  const size = () => sizeText(desk.settings);
+  const growth = () => [
     ...openArea(desk),
     plannedList(desk, (desk.settings.plan ?? []).filter(isGrowth)),
     growthButton(desk),
   ];
-  const key = () => [sizeText(desk.settings), desk.settings.open_area, desk.settings.plan];
-  return section(t("desk.sizeAndGrowth"), () => sizeText(desk.settings), build, key);
+  return sectionOf(t("desk.sizeAndGrowth"), size, [
+    { build: () => [sizeForm(desk)], key: size },
+    { build: growth, key: () => [size(), desk.settings.open_area, desk.settings.plan] },
+  ]);
 }
 
 function sizeForm(desk: Desk): HTMLElement {
-  const old = desk.settings;
-  const [width, height] = [numberInput(old.width, 1, SIDE_MAX), numberInput(old.height, 1, SIDE_MAX)];
+  const draft = new Draft(desk);
+  const [width, height] = [numberInput(draft.seen.width, 1, SIDE_MAX), numberInput(draft.seen.height, 1, SIDE_MAX)];
   const preview = () => {
+    const old = desk.settings;
     const size = { width: width.valueAsNumber, height: height.valueAsNumber };
     checkOpenAreaFits(desk, size);
     const resizes = t("desk.resizeEffect", { from: sizeText(old), to: sizeText(size) });
@@ -41,11 +45,14 @@ function sizeForm(desk: Desk): HTMLElement {
     const effect = `${resizes} ${shrinks ? t("desk.shrinks") : ""}`;
     const area = { x: 0, y: 0, ...size };
     const change = changeNow(desk.settings, size);
-    desk.confirm(t("desk.resize"), t("desk.resizeTitle"), effect, change, { area }, () => desk.overlay.frame(area));
+    desk.confirm(t("desk.resize"), t("desk.resizeTitle"), effect, change, { area }, () => {
+      draft.end();
+      desk.overlay.frame(area);
+    });
     desk.overlay.frame(grown(area, wholeBoard(desk)));
   };
   const fields = [field(t("desk.width"), width), field(t("desk.height"), height)];
-  return h("form", { class: "desk-inline" }, ...fields, desk.submit(t("desk.preview"), preview));
+  return draft.form(h("div", { class: "desk-inline" }, ...fields, desk.submit(t("desk.preview"), preview)));
 }
 
 /** Throws if a board of this size could not hold the open area, now or as planned. */

@@ -48,7 +48,8 @@ function paceFields(settings: SettingsRecord) {
 }
 
 export function sizeAndPace(desk: Desk): Child[] {
-  const seen = desk.settings;
+  const draft = new Draft(desk);
+  const { seen } = draft;
   const pace = paceFields(seen);
   const inputs = {
     width: numberInput(seen.width, 1, SIDE_MAX),
@@ -70,17 +71,20 @@ export function sizeAndPace(desk: Desk): Child[] {
     const value = (name: keyof typeof inputs) => Number(inputs[name].value);
     const patch = { width: value("width"), height: value("height"), cooldown_ms: value("cooldown_ms"), saved_turns: value("saved_turns") };
     checkOpenAreaFits(desk, patch);
-    const hidesTiles = (patch.width < seen.width || patch.height < seen.height) && (await isPainted(desk));
+    const shrinks = patch.width < desk.settings.width || patch.height < desk.settings.height;
+    const hidesTiles = shrinks && (await isPainted(desk));
     const change = changeNow(desk.settings, patch);
     const area = { x: 0, y: 0, ...patch };
-    if (hidesTiles) desk.confirm(t("desk.resize"), t("desk.resizeTitle"), t("desk.shrinks"), change, { area });
-    else await desk.save(change);
+    if (!hidesTiles) return draft.apply(change);
+    desk.confirm(t("desk.resize"), t("desk.resizeTitle"), t("desk.shrinks"), change, { area }, () => draft.end());
   };
   tickMatching();
-  return [h("form", { class: "desk-stack", input: tickMatching },
+  const form = draft.form(
     h("div", { role: "radiogroup", "aria-label": t("desk.presets") }, ...presets.map((preset) => preset.label)),
     h("div", { class: "desk-inline" }, field(t("desk.width"), inputs.width), field(t("desk.height"), inputs.height)),
     ...pace.elements,
     desk.submit(t("desk.save"), save),
-  )];
+  );
+  form.addEventListener("input", tickMatching);
+  return [form];
 }

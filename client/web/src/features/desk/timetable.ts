@@ -1,18 +1,23 @@
 // The section "Schedule": what will happen by itself, and the times at which the board opens and closes.
 
-import { h, Refused, setText, t } from "../../app.js";
+import { Refused, setText, t } from "../../app.js";
 import type { PlannedChange } from "../../protocol/api.gen.ts";
 import { swatches } from "../setup/colours.ts";
 import { missing } from "../setup/palettes.ts";
 import type { Desk } from "./desk.ts";
+import { Draft } from "./draft.ts";
 import { isGrowth, stateAt, unplanGrowth } from "./growth-plan.ts";
 import { MINUTE_MS, nextClosing, nextOpening, planTimes, unplan } from "./schedule.ts";
 import { futureMs, timeInput, zoneHint } from "./times.ts";
-import { duration, field, hint, item, list, openAreaText, section, sizeText, timeText, type Part } from "./widgets.ts";
+import { duration, field, hint, item, list, openAreaText, sectionOf, sizeText, timeText, type Part } from "./widgets.ts";
 
 export function scheduleSection(desk: Desk): Part {
   const value = () => planned(desk).map(plannedText).join(", ") || t("desk.none");
-  return section(t("desk.schedule"), value, () => [plannedList(desk), timesForm(desk)], () => [desk.settings.plan]);
+  const key = () => [desk.settings.plan];
+  return sectionOf(t("desk.schedule"), value, [
+    { build: () => [plannedList(desk)], key },
+    { build: () => [timesForm(desk)], key },
+  ]);
 }
 
 /** The planned changes that the desk can describe. */
@@ -47,6 +52,7 @@ function plannedItem(desk: Desk, p: PlannedChange): HTMLElement {
 
 /** The form that plans the opening and the closing. It applies the times that the host has changed. */
 export function timesForm(desk: Desk): HTMLElement {
+  const draft = new Draft(desk);
   const [opens, closes] = [timeInput(nextOpening(desk.settings)?.at_ms), timeInput(nextClosing(desk.settings)?.at_ms)];
   const isChanged = (time: HTMLInputElement) => time.value !== "" && time.value !== time.defaultValue;
   const changedMs = (time: HTMLInputElement) => (isChanged(time) ? futureMs(desk, time) : undefined);
@@ -60,10 +66,13 @@ export function timesForm(desk: Desk): HTMLElement {
     if (effects.length === 0) throw new Refused(t("desk.noTime"), "");
     const change = planTimes(desk.settings, opensMs, closesMs);
     if (change === null) throw new Refused(t("desk.order"), "");
-    desk.confirm(t("desk.plan"), t("desk.planTitle"), `${effects.join(" ")} ${t("desk.countdown")}`, change);
+    const text = `${effects.join(" ")} ${t("desk.countdown")}`;
+    desk.confirm(t("desk.plan"), t("desk.planTitle"), text, change, {}, () => draft.end());
   };
   const unsaved = hint(); // the times stay after Cancel, and must not look saved
   const input = () => setText(unsaved, isChanged(opens) || isChanged(closes) ? t("desk.unsaved") : "");
   const fields = [field(t("desk.opening"), opens), field(t("desk.closing"), closes)];
-  return h("form", { class: "desk-stack", input }, ...fields, zoneHint(), unsaved, desk.submit(t("desk.plan"), plan));
+  const form = draft.form(...fields, zoneHint(), unsaved, desk.submit(t("desk.plan"), plan));
+  form.addEventListener("input", input);
+  return form;
 }

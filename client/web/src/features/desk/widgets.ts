@@ -75,16 +75,32 @@ export function keyed(
   return { element, update };
 }
 
-/**
- * A collapsible section whose heading shows the current value. Its content is built when it opens and when the key changes.
- * The inner sections follow the content, and stay as they are when it is rebuilt.
- */
+/** A piece of a section. It is built when the section opens and when the key changes, unless it holds a draft. */
+export interface Piece {
+  build(): Child[];
+  key(): unknown;
+}
+
+/** A section of one piece. */
 export function section(
   title: string, value: () => string, build: () => Child[], key: () => unknown = value, inner: readonly Part[] = [],
 ): Part {
+  return sectionOf(title, value, [{ build, key }], inner);
+}
+
+/**
+ * A collapsible section whose heading shows the current value. A draft in one piece leaves the others up to date.
+ * The inner sections follow the pieces, and stay as they are when those are rebuilt.
+ */
+export function sectionOf(
+  title: string, value: () => string, pieces: readonly Piece[], inner: readonly Part[] = [],
+): Part {
   const heading = keyed(h("span"), value, () => [value()]);
   const isHeld = (holder: Element): boolean => element.open && hasDraft(holder); // closing discards a draft
-  const content = keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []), isHeld);
+  const parts = pieces.map(({ build, key }) =>
+    keyed(stack(), () => [element.open, key()], () => (element.open ? build() : []), isHeld));
+  const content = group(...parts);
+  content.element.className = "desk-stack";
   const toggle = () => {
     content.update();
     if (element.open) element.scrollIntoView({ block: "nearest" });

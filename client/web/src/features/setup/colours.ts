@@ -5,8 +5,9 @@ import { css } from "../../page/base/colours.ts";
 import type { PaletteEntry } from "../../protocol/api.gen.ts";
 import { boardChunks, rectChunks } from "../../protocol/grid.ts";
 import type { Desk } from "../desk/desk.ts";
+import { Draft } from "../desk/draft.ts";
 import { changeNow } from "../desk/growth-plan.ts";
-import { check, field, hint, question, section, select, stack, warning, type Child, type Part } from "../desk/widgets.ts";
+import { check, field, hint, question, sectionOf, select, stack, warning, type Child, type Part } from "../desk/widgets.ts";
 import { closed, extended, PRESETS, replaced, usable, type Palette } from "./palettes.ts";
 import { spoiledTemplates } from "./spoiled-templates.ts";
 import { fileButton, upload } from "./upload.ts";
@@ -20,8 +21,11 @@ const FILE_MEGABYTES_MAX = 1;
 /** planButton builds the button that plans colours for later. */
 export function coloursSection(desk: Desk, planButton: () => Child): Part {
   const count = () => String(usable(desk.settings.palette).length);
-  const build = () => [paletteForm(desk), colourForm(desk), planButton()];
-  return section(t("setup.palette"), count, build, () => desk.settings.palette);
+  const key = () => desk.settings.palette;
+  return sectionOf(t("setup.palette"), count, [
+    { build: () => [paletteForm(desk)], key },
+    { build: () => [colourForm(desk), planButton()], key },
+  ]);
 }
 
 /** Reports whether anybody has placed a tile; if in doubt, yes. The server's answer may be a few seconds old, so the page's board counts too. */
@@ -47,42 +51,49 @@ export function paletteChoice(desk: Desk, choices: Record<string, Palette>, onCh
 }
 
 function paletteForm(desk: Desk): HTMLElement {
-  const seen = desk.settings;
-  let selected: Palette = seen.palette;
-  const chosen = () => (keep.checked ? extended(seen.palette, selected) : selected);
+  const draft = new Draft(desk);
+  const current = draft.seen.palette;
+  let selected: Palette = current;
+  const chosen = () => (keep.checked ? extended(draft.seen.palette, selected) : selected);
   const show = () => preview.replaceChildren(swatches(usable(chosen())));
   const keep = h("input", { type: "checkbox", change: show });
   const effects = stack(check(keep, t("setup.keepColours")), hint(t("setup.paletteHint")));
   const preview = stack();
-  const [list, load] = paletteChoice(desk, { current: seen.palette, ...PRESETS }, (palette) => {
+  const [list, load] = paletteChoice(desk, { current, ...PRESETS }, (palette) => {
     selected = palette;
-    effects.hidden = palette === seen.palette;
+    effects.hidden = palette === current;
     show();
   });
   const save = async () => {
+    const { seen } = draft;
     const palette = (await isPainted(desk)) ? extended(closed(seen.palette), chosen()) : replaced(seen.palette, chosen());
     const base = { ...desk.settings, palette: seen.palette };
     const change = changeNow(base, { palette: withinLimit(palette) });
-    const run = () => desk.save(change, base);
+    const run = () => draft.apply(change, base);
     const body = await spoiledTemplates(desk, palette).catch(() => [warning(t("setup.spoilsUnknown"))]);
     if (body.length === 0) return run();
     desk.openStep({ title: question(t("setup.changeColours")), body, action: { label: t("setup.changeColours"), variant: "danger", run } });
   };
-  return h("form", { class: "desk-stack" }, list!, preview, load!, effects, desk.submit(t("setup.save"), save));
+  return draft.form(list!, preview, load!, effects, desk.submit(t("setup.save"), save));
 }
 
 function colourForm(desk: Desk): HTMLElement {
+  const draft = new Draft(desk);
   const colour = h("input", { type: "color", value: "#808080" });
   const input = () => name.setCustomValidity(new Blob([name.value]).size > NAME_BYTES_MAX ? t("setup.tooLong") : "");
   const name = h("input", { autocomplete: "off", input });
   const add = () => {
     const entry = { name: name.value.trim() || colour.value.toUpperCase(), rgb: parseInt(colour.value.slice(1), 16) };
     if (usable(desk.settings.palette).some((e) => e.rgb === entry.rgb)) throw new Refused(t("setup.hasColour"), "");
-    return desk.save(changeNow(desk.settings, { palette: withinLimit(extended(desk.settings.palette, [entry])) }));
+    const palette = withinLimit(extended(desk.settings.palette, [entry]));
+    return draft.apply(changeNow(desk.settings, { palette }), desk.settings);
   };
-  return h("form", { class: "desk-stack setup-colour" },
-    h("div", { class: "desk-inline" }, field(t("setup.newColour"), colour), field(t("setup.colourName"), name)), desk.submit(t("setup.addColour"), add, ""),
+  const form = draft.form(
+    h("div", { class: "desk-inline" }, field(t("setup.newColour"), colour), field(t("setup.colourName"), name)),
+    desk.submit(t("setup.addColour"), add, ""),
   );
+  form.classList.add("setup-colour");
+  return form;
 }
 
 export function withinLimit(palette: readonly PaletteEntry[]): readonly PaletteEntry[] {
