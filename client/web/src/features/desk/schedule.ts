@@ -30,11 +30,19 @@ export function planAt(s: SettingsRecord, frozen: boolean, atMs: number): Change
   return { plan_remove: old ? [old.id] : [], plan_add: [{ at_ms: atMs, patch: old?.patch ?? { frozen } }] };
 }
 
-/** Plans an opening, a closing or both. An opening also closes the board until then. Returns null if the times would be in the wrong order. */
-export function planTimes(s: SettingsRecord, opensMs: number | undefined, closesMs: number | undefined): Change | null {
+/**
+ * Plans an opening, a closing or both, and cancels some planned ones. An opening also closes the board until then.
+ * Returns null if the times would be in the wrong order.
+ */
+export function planTimes(
+  settings: SettingsRecord, opensMs: number | undefined, closesMs: number | undefined,
+  cancelled: readonly PlannedChange[] = [],
+): Change | null {
+  const s = { ...settings, plan: (settings.plan ?? []).filter((p) => !cancelled.includes(p)) };
   const fromMs = opensMs ?? (s.frozen ? nextOpening(s)?.at_ms : undefined) ?? 0;
   if (fromMs >= (closesMs ?? nextClosing(s)?.at_ms ?? Infinity)) return null;
   const changes = [...(opensMs ? [planAt(s, false, opensMs)] : []), ...(closesMs ? [planAt(s, true, closesMs)] : [])];
+  changes.push(unplan(cancelled));
   return {
     ...(opensMs !== undefined && { patch: { frozen: true } }),
     plan_remove: changes.flatMap((c) => c.plan_remove ?? []),

@@ -50,12 +50,14 @@ function plannedItem(desk: Desk, p: PlannedChange): HTMLElement {
   return item(what, lines, desk.button(t("desk.remove"), remove));
 }
 
-/** The form that plans the opening and the closing. It applies the times that the host has changed. */
+/** The form that plans the opening and the closing. It applies changed times, and cancels emptied ones. */
 export function timesForm(desk: Desk): HTMLElement {
   const draft = new Draft(desk);
   const [opens, closes] = [timeInput(nextOpening(desk.settings)?.at_ms), timeInput(nextClosing(desk.settings)?.at_ms)];
-  const isChanged = (time: HTMLInputElement) => time.value !== "" && time.value !== time.defaultValue;
-  const changedMs = (time: HTMLInputElement) => (isChanged(time) ? futureMs(desk, time) : undefined);
+  const isChanged = (time: HTMLInputElement) => time.value !== time.defaultValue;
+  const changedMs = (time: HTMLInputElement) => (isChanged(time) && time.value ? futureMs(desk, time) : undefined);
+  const emptied = (time: HTMLInputElement, entry?: PlannedChange) =>
+    (entry && isChanged(time) && time.value === "" ? [entry] : []);
   const effect = (key: string, atMs: number | undefined) => {
     if (atMs === undefined) return "";
     return t(key, { time: timeText(atMs), left: duration(Math.ceil((atMs - desk.nowMs) / MINUTE_MS) * MINUTE_MS) });
@@ -63,11 +65,13 @@ export function timesForm(desk: Desk): HTMLElement {
   const plan = () => {
     const [opensMs, closesMs] = [changedMs(opens), changedMs(closes)];
     const effects = [effect("desk.openingEffect", opensMs), effect("desk.closingEffect", closesMs)].filter(Boolean);
+    if (effects.length > 0) effects.push(t("desk.countdown"));
+    const cancelled = [...emptied(opens, nextOpening(desk.settings)), ...emptied(closes, nextClosing(desk.settings))];
+    effects.push(...cancelled.map((p) => t("desk.unplanEffect", { what: plannedText(p) })));
     if (effects.length === 0) throw new Refused(t("desk.noTime"), "");
-    const change = planTimes(desk.settings, opensMs, closesMs);
+    const change = planTimes(desk.settings, opensMs, closesMs, cancelled);
     if (change === null) throw new Refused(t("desk.order"), "");
-    const text = `${effects.join(" ")} ${t("desk.countdown")}`;
-    desk.confirm(t("desk.plan"), t("desk.planTitle"), text, change, {}, () => draft.end());
+    desk.confirm(t("desk.plan"), t("desk.planTitle"), effects.join(" "), change, {}, () => draft.end());
   };
   const unsaved = hint(); // the times stay after Cancel, and must not look saved
   const input = () => setText(unsaved, isChanged(opens) || isChanged(closes) ? t("desk.unsaved") : "");
