@@ -91,7 +91,7 @@ check("a failed request can be retried, and a huge board costs at most 16 chunks
   await waitText(page, "#mine dl", "Not checked");
   assert.equal(requested("/chunks/"), 16);
   await page.click("#mine-more");
-  await waitText(page, "#mine dl", "Placed");
+  await waitText(page, "#mine dl", "Different spots");
   assert.deepEqual(await counts(), [105, 91, 14]);
   assert.match(faults.splice(0).join(), /^[^,]*ERR_FAILED$/);
 });

@@ -165,7 +165,7 @@ export class MyTiles {
     if (this.#tiles.length === 0) return [status];
     const picture = drawMap(this.#tiles, (colour) => this.#host.palette.css(colour));
     const map = h("button", { type: "button", id: "mine-map", "aria-label": t("mine.map"), title: t("mine.map"), click: () => this.#showAll() }, picture);
-    const counts = h("dl", {}, h("dt", {}, this.#loader?.partial ? t("mine.recent") : t("mine.placed")), h("dd", {}, String(this.#tiles.length)));
+    const counts = h("dl", {}, h("dt", {}, this.#loader?.partial ? t("mine.recent") : t("mine.spots")), h("dd", {}, String(this.#tiles.length)));
     for (const state of ["standing", "uncounted", "lost", "unchecked"] as const) {
       const { length } = this.#with(state);
       if (length > 0 || state === "standing" || state === "lost") counts.append(h("dt", {}, t(`mine.${state}`)), h("dd", { class: state }, String(length)));
