@@ -73,7 +73,7 @@ export class TileStory {
     this.placer = placer;
     this.placerName = placerName;
     this.#card.classList.toggle("no-painter", when !== "" && placer === ""); // placed by a rollback, for example
-    this.#card.classList.toggle("own", placer !== "" && placerName === this.#events.user());
+    this.#card.classList.toggle("own", placer !== "" && placer === this.#events.user());
     setText(this.#who, who);
     this.#who.title = when;
     this.#group.remove();
