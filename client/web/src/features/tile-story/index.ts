@@ -104,7 +104,7 @@ export class TileStory {
     this.#recheckTimer = window.setTimeout(() => void this.#recheck(), recheckMs(this.#events.people()));
   }
 
-  /** Shows the names that have changed. If nothing has, or a request fails, the card stays as it is. */
+  /** Shows the names and ages that have changed. If a request fails, the card stays as it is. */
   async #recheck(): Promise<void> {
     const [tile, request] = [this.#tile, this.#request];
     if (tile === null) return;
@@ -113,6 +113,7 @@ export class TileStory {
     const details = await fetchTile(tile.x, tile.y).catch(() => null);
     if (request !== this.#request || details === null) return;
     if (JSON.stringify(details) !== this.#reported) this.#show(tile, details);
+    else setText(this.#who, tileWords(details, serverNow()));
     await this.#fetchPast();
   }
 
@@ -142,7 +143,7 @@ export class TileStory {
     const isNewest = this.#pastRequests.ask();
     const past = await fetchTileHistory(tile.x, tile.y, PAST_MAX).catch(() => null);
     if (this.#tile !== tile || !isNewest()) return;
-    const listed = JSON.stringify(past);
+    const listed = JSON.stringify(past?.map((d) => [d, tileWords(d, serverNow())]) ?? null);
     if (listed === this.#listed || (past === null && this.#listed !== "")) return;
     this.#listed = listed;
     const items = (past ?? []).map((d) => {
