@@ -5,6 +5,7 @@ import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { MyTilesHost, TemplateProgress } from "../../page/features.ts";
 import type { Scores } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
+import { watchUser } from "../account/watch-user.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
@@ -32,6 +33,7 @@ export class MyTiles {
   constructor(host: MyTilesHost) {
     this.#host = host;
     element("tile", HTMLElement).before(this.#card);
+    watchUser(() => this.close());
   }
 
   /** Shows the summary if there is something to say. The player did not ask for it, so it reports no errors and leaves the focus alone. */

@@ -3,6 +3,7 @@
 import { addTexts, h, numberText, setText, t, userWords } from "../../app.js";
 import type { PageParts } from "../../page/features.ts";
 import type { OwnRanks, Rankings } from "../../protocol/api.gen.ts";
+import { watchUser } from "../account/watch-user.ts";
 import { choices } from "../share/choices.ts";
 import { openPanel } from "../templates/side-panel.ts";
 import { hasGroups, ownRow, topRows, type Row, type Who } from "./rows.ts";
@@ -45,6 +46,10 @@ class RankingsDialog {
     const measure = h("p", { id: "rankings-measure" }, t("rankings.measure"));
     const parts = [this.#choices, measure, this.#note, this.#list, this.#ownRow];
     this.#dialog = openPanel("rankings", t("menu.rankings"), ...parts);
+    this.#dialog.addEventListener("close", watchUser(() => {
+      this.#own = null;
+      this.#render();
+    }));
     this.#render();
   }
 
@@ -53,11 +58,12 @@ class RankingsDialog {
     const { session } = this.#page;
     if (!this.#dialog.open || session.settings?.rankingsOff) return this.#dialog.close();
     if (!document.hidden) {
-      const ownIsDue = session.user !== "" && (round % OWN_EVERY === 0 || this.#own?.loading !== false);
+      const { user } = session;
+      const ownIsDue = user !== "" && (round % OWN_EVERY === 0 || this.#own?.loading !== false);
       const [top, own] = await Promise.all([fetchRankings().catch(() => null), ownIsDue ? fetchOwnRanks().catch(() => null) : null]);
       this.#failed = top === null;
       this.#top = top ?? this.#top;
-      this.#own = own ?? this.#own;
+      if (session.user === user) this.#own = own ?? this.#own;
       this.#render();
     }
     setTimeout(() => void this.refresh(round + 1), REFRESH_MS);
