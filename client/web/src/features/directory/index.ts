@@ -71,7 +71,7 @@ class DirectoryPanel {
         const directory = await send<Directory>("GET", `directory?${new URLSearchParams({ search, page: String(number) })}`);
         if (!isNewest()) return;
         if (number > 1 && number > directory.pages) return this.#ask(Math.max(directory.pages, 1), 0); // groups have left
-        this.#show(directory, directory.pages > 0 ? "" : t(search === "" ? "directory.empty" : "directory.noMatch"));
+        this.#show(directory, directory.pages > 0 ? "" : this.#emptyText(search));
       } catch (err) {
         if (!isNewest()) return;
         if (this.#templates.groups.off) this.#show({ groups: [], pages: 0 }, "");
@@ -79,6 +79,12 @@ class DirectoryPanel {
       }
     }
     this.#refreshIn(REFRESH_MS);
+  }
+
+  /** The directory lags behind a group that was just listed, whose card stands above this text. */
+  #emptyText(search: string): string {
+    if (search !== "") return t("directory.noMatch");
+    return this.#templates.groups.tracker.all.some(({ record }) => record.listed) ? "" : t("directory.empty");
   }
 
   #refreshIn(ms: number): void {
