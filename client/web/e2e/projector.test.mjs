@@ -55,11 +55,12 @@ check("the camera leaves its close-up while a report is open, and during a pause
   assert.ok(await page.evaluate(() => window.flashed_), "without a curtain, the board is visible");
 });
 
-check("an unlisted group stays off the projector, although it leads", async () => {
+check("the name of an unlisted group stays off the projector, although it leads", async () => {
   for (let x = 0; x < 6; x++) await placeAs("max", x, 0, 5);
   const { token } = await api("/api/login/max", { method: "POST" });
   await sendAs(token, "POST", "groups", { name: "Rude name" });
   await pages.projector.locator("#stream-groups li", { hasText: /^2Night owls/ }).waitFor();
+  assert.match(await pages.projector.textContent("#stream-groups ol"), /^1Unlisted group/);
   assert.doesNotMatch(await pages.projector.textContent("#stream"), /Rude name/);
 });
 

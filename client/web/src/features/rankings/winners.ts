@@ -34,6 +34,16 @@ export function listedStepsOf(groups: readonly RankedGroup[], moreTied = 0): Ste
     .filter((step) => step.winners.length > 0);
 }
 
+/**
+ * Returns up to max groups for the projector, or none if they would all be nameless. A group that is not listed keeps
+ * its row, so that no rank is missing, but gets the name "". In a tie, the listed groups come first.
+ */
+export function leadingGroups(groups: readonly RankedGroup[], max: number): RankedGroup[] {
+  const shown = groups.map((group) => (group.listed ? group : { ...group, name: "" }));
+  const leaders = shown.sort((a, b) => a.rank - b.rank || Number(!a.listed) - Number(!b.listed)).slice(0, max);
+  return leaders.some((group) => group.listed) ? leaders : [];
+}
+
 /** Counts everybody on a podium. */
 export function countWinners(steps: readonly Step<unknown>[]): number {
   return steps.reduce((sum, step) => sum + step.winners.length + step.omitted, 0);

@@ -6,7 +6,7 @@ import { dateLocale } from "../../page/base/time.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import type { SignInOptions } from "../../protocol/api.gen.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
-import { countWinners, listedStepsOf } from "../rankings/winners.ts";
+import { countWinners, leadingGroups, stepsOf } from "../rankings/winners.ts";
 import { qrCode } from "../share/qr.ts";
 import { addressText, hasName, invitationOf, isLocal } from "./invitation.ts";
 
@@ -102,10 +102,13 @@ export class Sidebar {
     if (rankingsOff || groupsOff) return;
     const lists = (await fetchRankings()).event?.standing;
     const groups = lists?.groups ?? [];
-    const leaders = groups.filter((group) => group.listed).slice(0, GROUPS_MAX);
+    const leaders = leadingGroups(groups, GROUPS_MAX);
     this.#groups.replaceChildren(...leaders.map(({ rank, name, tiles }) =>
-      h("li", {}, h("span", { class: "rank", "data-rank": rank }, numberText(rank)), h("strong", {}, name), numberText(tiles))));
-    const moreTied = countWinners(listedStepsOf(groups, lists?.more_tied_groups)) - leaders.length;
-    if (moreTied > 0) this.#groups.append(h("li", {}, t("stream.moreTied", { n: moreTied })));
+      h("li", {},
+        h("span", { class: "rank", "data-rank": rank }, numberText(rank)),
+        h("strong", {}, name || t("stream.unlisted")),
+        numberText(tiles))));
+    const moreTied = countWinners(stepsOf(groups, lists?.more_tied_groups)) - leaders.length;
+    if (leaders.length > 0 && moreTied > 0) this.#groups.append(h("li", {}, t("stream.moreTied", { n: moreTied })));
   }
 }
