@@ -15,7 +15,11 @@ const SHOWN_MS = 60_000;
 /** The banner shows at most this many of the new colours. */
 const CHIPS_MAX = 4;
 
-export function showGrowth({ stage, palette }: PageParts, before: Settings, now: Settings): void {
+/** Shows what the board has gained since before, and removes the banner of what it has lost. */
+export function showGrowth({ stage, palette, session }: PageParts, before: Settings, changed: Settings): void {
+  const now = session.settings ?? changed; // the host may have undone the change while this feature loaded
+  if (newArea(now, before) !== null) document.getElementById("growth-area")?.remove();
+  if (newColours(now.palette, before.palette).length > 0) document.getElementById("growth-colours")?.remove();
   const chips = newColours(before.palette, now.palette).slice(0, CHIPS_MAX).map((colour) => palette.chip(colour));
   if (chips.length > 0) showBanner("colours", h("span", { class: "growth-chips" }, ...chips));
   const area = newArea(before, now);
