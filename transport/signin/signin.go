@@ -59,6 +59,7 @@ type Options struct {
 	SignInURL string              `json:"sign_in_url,omitempty"` // where people sign in, when that is not here
 	Accounts  []accounts.Provider `json:"accounts,omitempty"`
 	Room      bool                `json:"room,omitempty"`    // newcomers need the room code
+	RoomID    string              `json:"room_id,omitempty"` // changes with the room code
 	Captcha   *captcha.Widget     `json:"captcha,omitempty"` // newcomers must solve it
 	KeepNames bool                `json:"keep_names,omitempty"`
 	// InvitesOnly means that newcomers need an invite, although the mode is open or accounts.
@@ -72,6 +73,7 @@ func (a *API) Options() Options {
 		SignInURL:   a.deps.SignInURL,
 		Accounts:    a.deps.Auth.Accounts.Providers(),
 		Room:        a.deps.Auth.Newcomers.RoomCode() != "",
+		RoomID:      a.deps.Auth.Newcomers.RoomID(),
 		Captcha:     a.deps.Auth.Captcha.Widget(),
 		KeepNames:   a.deps.Settings().KeepNames,
 		InvitesOnly: a.deps.Auth.Identifier.Access().HasGuestList(),

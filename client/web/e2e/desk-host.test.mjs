@@ -169,7 +169,7 @@ check("the host decides who gets in, and hands out a moderator's link", async ()
   await section(host, "Projector");
   await host.waitForSelector('#desk-projector[href$="?view=stream"]');
   await host.getByLabel("Show the room code").check();
-  await host.waitForSelector(`#desk-projector[href$="?view=stream#code=${code}"]`);
+  await host.waitForSelector(`#desk-projector[href*="?view=stream#code=${code}."]`);
   await checkDesk(host, "projector");
   await section(host, "Who may join");
   await section(host, "Newcomers");

@@ -1,5 +1,5 @@
 // Builds and parses the projector's link. The desk bundles this file. It uses no DOM.
-// The host's choices are in the fragment, which no server or cache sees: #pass=PASS&join=ADDRESS&code=ROOM-CODE.
+// The host's choices are in the fragment, which no server or cache sees: #pass=PASS&join=ADDRESS&code=ROOM-CODE.ROOM-ID.
 
 const LOCAL_HOST = /^((.+\.)?localhost\.?|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
 export const isLocal = (address: string) => LOCAL_HOST.test(new URL(address).hostname);
@@ -12,6 +12,9 @@ function isWebAddress(text: string): boolean {
     return false;
   }
 }
+
+/** Joins a room code and its public ID, by which a projector notices that the host has replaced the code. */
+export const codeWithId = (code: string, roomId = "") => (code && roomId ? `${code}.${roomId}` : code);
 
 /**
  * Returns the projector's link on the page at `base`. `join` is the address for guests, and `code` a room code to show,
@@ -35,7 +38,8 @@ export function addressText(address: string): string {
  */
 export function invitationOf(href: string, current?: readonly string[]): { address: string; code: string } {
   const choices = new URLSearchParams(new URL(href).hash.slice(1));
-  const [join, code] = [choices.get("join") ?? "", choices.get("code") ?? ""];
+  const join = choices.get("join") ?? "";
+  const [code = ""] = (choices.get("code") ?? "").split(".");
   // A link must not make a public board advertise another site.
   const mayJoin = !hasName(href) && isWebAddress(join);
   // The machine may have changed its network since the host chose that address.
@@ -44,4 +48,10 @@ export function invitationOf(href: string, current?: readonly string[]): { addre
   const found = [...chosen, href, ...(current ?? [])].find((address) => !isLocal(address));
   const address = found === undefined ? "" : new URL(found).origin + new URL(found).pathname.replace(/\/?$/, "/");
   return { address, code: /^[A-Z\d]{4}-[A-Z\d]{4}$/.test(code) ? code : "" };
+}
+
+/** Reports whether the room code in the projector's link has been replaced. Without both IDs, it assumes not. */
+export function hasOldCode(href: string, roomId: string | undefined): boolean {
+  const linkedId = new URLSearchParams(new URL(href).hash.slice(1)).get("code")?.split(".")[1];
+  return linkedId !== undefined && roomId !== undefined && linkedId !== roomId;
 }

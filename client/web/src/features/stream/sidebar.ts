@@ -8,7 +8,7 @@ import type { SignInOptions } from "../../protocol/api.gen.ts";
 import { fetchOK, fetchRankings } from "../rankings/server.ts";
 import { countWinners, leadingGroups, stepsOf } from "../rankings/winners.ts";
 import { qrCode } from "../share/qr.ts";
-import { addressText, hasName, invitationOf, isLocal } from "./invitation.ts";
+import { addressText, hasName, hasOldCode, invitationOf, isLocal } from "./invitation.ts";
 
 /** How often the sidebar fetches the rankings and the sign-in mode. After a failure, it keeps the old data. */
 const REFRESH_MS = 10_000;
@@ -28,6 +28,7 @@ export class Sidebar {
   readonly #groups = h("ol");
   readonly #leaders = h("section", { id: "stream-groups", hidden: true }, h("h2", { "data-t": "stream.groups" }), this.#groups);
   #drawn = ""; // the link in the QR code
+  #renewed = { roomId: "", code: "" }; // the last answer of #newCode
 
   constructor(session: RemoteSession) {
     const take = (id: string) => element(id, HTMLElement); // the page keeps these up to date
@@ -70,8 +71,9 @@ export class Sidebar {
       if (err instanceof TypeError && !hasName(location.href)) this.#withdrawInvitation();
       throw err;
     });
-    const { auth, room, invites_only, addresses }: SignInOptions = await response.json();
-    const { address, code } = invitationOf(location.href, addresses);
+    const { auth, room, room_id, invites_only, addresses }: SignInOptions = await response.json();
+    const { address, code: linkedCode } = invitationOf(location.href, addresses);
+    const code = hasOldCode(location.href, room_id) ? await this.#newCode(room_id!) : linkedCode;
     const line = (key: string, value = "") => h("p", {}, h("span", { "data-t": key }), value && h("strong", {}, value));
     if (address === "") {
       this.#withdrawInvitation();
@@ -89,6 +91,15 @@ export class Sidebar {
     if (link === this.#drawn) return;
     this.#qr.replaceChildren(await qrCode(link, t("stream.qr")));
     this.#drawn = link;
+  }
+
+  /** Returns the code that has replaced the link's, or "" unless a host is signed in in this browser. */
+  async #newCode(roomId: string): Promise<string> {
+    if (roomId === this.#renewed.roomId) return this.#renewed.code;
+    const response = await fetch(url("desk/room"), { cache: "no-store" }).catch(() => null);
+    if (response?.ok) this.#renewed = { roomId, code: ((await response.json()) as { code: string }).code };
+    else this.#renewed = { roomId: response?.status === 401 || response?.status === 403 ? roomId : "", code: "" };
+    return this.#renewed.code;
   }
 
   #withdrawInvitation(): void {
