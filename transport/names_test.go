@@ -251,6 +251,21 @@ func TestAnonymousVisitorGetsOneName(t *testing.T) {
 	h.wantMe(visitor, "401")
 }
 
+// TestRoomIDFollowsTheCode fails if a projector cannot notice a new room code, or takes an unchanged code for new.
+func TestRoomIDFollowsTheCode(t *testing.T) {
+	h := startNamed(t, mem.NewData(), auth.Open, nil)
+	roomID := func(path string) string { return h.stringField(h.do("GET", path, ""), "room_id") }
+	h.admin("POST", "/admin/v1/room", `{"on":true}`)
+	first := roomID("/api/v1/sign-in")
+	if again := roomID("/api/v1/config"); first == "" || again != first {
+		t.Errorf("one code has the IDs %q and %q", first, again)
+	}
+	h.admin("POST", "/admin/v1/room", `{"on":true}`)
+	if second := roomID("/api/v1/sign-in"); second == "" || second == first {
+		t.Errorf("the ID after a new code is %q, and was %q", second, first)
+	}
+}
+
 func TestRoomCodeKeepsNewcomersOut(t *testing.T) {
 	h := startNamed(t, mem.NewData(), auth.Open, nil)
 	code := "Placed-Room: " + strings.ToLower(h.stringField(h.admin("POST", "/admin/v1/room", `{"on":true}`), "code"))

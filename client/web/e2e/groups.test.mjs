@@ -21,12 +21,16 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   editor = suite.pages.editor = await open({ ...DESKTOP, ...CLIPBOARD }, "Ann");
   const { tiles_needed } = await sendAs(tokens.get("Ann"), "GET", "me/group");
   for (let x = 0; x < tiles_needed; x++) await placeAs("Ann", x, 0, RED);
+  await editor.route("**/directory?*", (route) => route.fulfill({ json: { groups: [], pages: 0 } })); // as a cache may
   await editor.click("#groups-open");
+  await waitExactText(editor, "#directory-note", /^No group is listed yet/);
   await editor.click("#group-found-open");
   await editor.check("#group-listed");
   await checkPanel(editor, "#group-found");
   await editor.fill("#group-name", "Night owls");
   await editor.click("#group-name-save");
+  await editor.waitForSelector("#directory-note:empty", { state: "attached" });
+  await editor.unroute("**/directory?*");
   await editor.getByRole("button", { name: "Copy group link", exact: true }).click();
   await waitExactText(editor, ".group-card button", "Link copied");
   const link = new URL(await editor.evaluate(() => navigator.clipboard.readText()));

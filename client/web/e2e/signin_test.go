@@ -51,6 +51,12 @@ func TestNamesLeaveOpenPanels(t *testing.T) {
 	runScript(t, startServer(t, 0), "stale-names.test.mjs", t.ArtifactDir())
 }
 
+// TestNothingIsLost fails if a step loses a name, tiles or typed values without a word, or if a screen keeps an old value.
+func TestNothingIsLost(t *testing.T) {
+	t.Parallel()
+	runScript(t, startServer(t, 0, "--width", "60", "--height", "40"), "losses.test.mjs", t.ArtifactDir())
+}
+
 // TestAccountsInChromium runs accounts.test.mjs. The provider "oidc" works, and "oauth2" answers nonsense.
 func TestAccountsInChromium(t *testing.T) {
 	t.Parallel()

@@ -35,6 +35,15 @@ check("a tile's details and its earlier tiles", async () => {
   await page.context().close();
 });
 
+check("the age on a tile's card", async () => {
+  const tile = { placed: true, colour: 5, user: "Ann", kind: "user" };
+  const page = await openTile(60, 60);
+  const json = { ...tile, at_ms: Date.now() - 55_000 };
+  await page.route("**/tiles/60/60", (route) => route.fulfill({ json }));
+  await pollText(page, "#tile-who", /placed by Ann, \d+ minutes? ago/);
+  await page.context().close();
+});
+
 check("the list of a player's tiles", async () => {
   await placeAs("Kim", 70, 70, 5);
   // The newest placement reaches a user's history about a second late.

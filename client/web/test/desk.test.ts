@@ -35,6 +35,13 @@ test("an opening and a closing are planned together, and only in this order", ()
   assert.notEqual(planTimes(board(opens), undefined, 50), null, "an open board may close before it opens again");
 });
 
+test("an emptied time is cancelled, and no longer limits the other", () => {
+  const rest = { at_ms: 200, patch: { announcement: "Goodbye" } };
+  const cancel = (opensMs?: number) => planTimes(board(closes), opensMs, undefined, [closes]);
+  assert.deepEqual(cancel(), { plan_remove: ["closes"], plan_add: [rest] });
+  assert.deepEqual(cancel(300)?.plan_add, [{ at_ms: 300, patch: opens.patch }, rest]);
+});
+
 test("a closed board does not count down to its closing", () => {
   assert.equal(nextChange({ ...board(closes), frozen: true }), undefined);
   assert.equal(nextChange({ ...board(opens, closes), frozen: true }), opens);

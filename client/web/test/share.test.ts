@@ -5,8 +5,9 @@ import { Viewport } from "../src/engine/viewport.ts";
 import { captionLines } from "../src/features/share/caption.ts";
 import { Gif, indexColours } from "../src/features/share/gif.ts";
 import { resize, sizeWithin, spotInView, timeLapse } from "../src/features/share/spot.ts";
+import { leadingGroups } from "../src/features/rankings/winners.ts";
 import { closeUp, closeUpZoom } from "../src/features/stream/close-up.ts";
-import { invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
+import { codeWithId, hasOldCode, invitationOf, projectorLink } from "../src/features/stream/invitation.ts";
 
 test("a caption has the board's address, unless only this machine can open it", () => {
   assert.deepEqual(captionLines("Class", "http://192.168.1.5:8080/?view=stream"), ["Class", "192.168.1.5:8080"]);
@@ -96,6 +97,21 @@ test("the projector invites to an address that guests can open, and its link hid
   assert.deepEqual(invitationOf(projectorLink(local, local, "")), { address: "", code: "" });
   assert.equal(invitationOf(projectorLink(local, local, ""), [named]).address, named);
   assert.deepEqual(invitationOf(projectorLink(named, "https://other.example/", "Rude")), { address: named, code: "" });
+});
+
+test("the projector distrusts its room code only if the node has another ID", () => {
+  const base = "https://board.example/";
+  const link = projectorLink(base, base, codeWithId("K7PQ-M2XD", "1a"));
+  assert.equal(invitationOf(link).code, "K7PQ-M2XD");
+  assert.deepEqual(["2b", "1a", undefined].map((id) => hasOldCode(link, id)), [true, false, false]);
+  assert.ok(!hasOldCode(projectorLink(base, base, codeWithId("", "1a")), "2b"), "a link without a code gets none");
+});
+
+test("the projector skips no rank, and names only listed groups", () => {
+  const group = (name: string, rank: number, listed: boolean) => ({ id: name, name, rank, tiles: 9 - rank, listed });
+  const groups = [group("rude", 1, false), group("private", 2, false), group("Reds", 2, true)];
+  assert.deepEqual(leadingGroups(groups, 2).map(({ rank, name }) => [rank, name]), [[1, ""], [2, "Reds"]]);
+  assert.deepEqual(leadingGroups(groups, 1), []);
 });
 
 test("the projector follows the laptop into another Wi-Fi, and keeps the host's choice while it exists", () => {
