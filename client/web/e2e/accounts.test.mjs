@@ -17,7 +17,7 @@ check("an account keeps its name, and failures at the provider are explained", a
   const phone = await open({ ...PHONE, userAgent: "Instagram 339.0" }, "", undefined, new URL(room.link).hash);
   await waitDialogText(phone, "Open in browser");
   await visit(phone, "oidc", "No");
-  await waitDialogText(phone, "You can watch");
+  await waitDialogText(phone, "You cancelled the sign-in");
   await visit(phone, "oauth2", "Yes");
   await waitDialogText(phone, "did not answer properly");
   await checkDialog(phone, "providers");
