@@ -97,6 +97,11 @@ check("an endless paste is refused before it reaches the field", async () => {
   await teacher.keyboard.insertText("Ann\n".repeat(100_000));
   await waitVisible(teacher, "at most 250 names");
   assert.equal(await teacher.getByLabel("Your guests' names").inputValue(), "Ann");
+  await tab(teacher, "people");
+  await section(teacher, "Who may join");
+  assert.equal(await teacher.getByLabel("Your guests' names").inputValue(), "Ann", "the list outlasts a change of tab");
+  await tab(teacher, "event");
+  await press(teacher, "Set-up guide");
   await teacher.getByLabel("Your guests' names").clear();
   await press(teacher, "Finish");
 });

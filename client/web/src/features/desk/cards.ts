@@ -73,6 +73,7 @@ function todaysAddress(desk: Desk): Child[] {
 
 /** A button that gives way to the form for pasting names. */
 function namesToAdd(desk: Desk): HTMLElement {
+  if (desk.pastedGuests !== "") return guestListForm(desk);
   const holder = stack(desk.button(t("desk.cards.add"), () => {
     holder.replaceChildren(guestListForm(desk));
     holder.querySelector("textarea")?.focus();

@@ -44,6 +44,8 @@ export class Desk {
   readonly stepHolder = h("div", { class: "desk-step" });
   /** Counts finished actions. Lists reload when it changes. */
   revision = 0;
+  /** The list of guests that has no cards yet. Its form is rebuilt with each revision, and must not lose it. */
+  pastedGuests = "";
   /** Called when a step has opened or closed, or the revision has changed. */
   onChange = () => {};
   /** Lists who painted in an area during a period, or else lately, in the tab "Area". */

@@ -16,8 +16,9 @@ type Tick = (name: string, on: boolean) => void;
 
 /** The form into which the host pastes the list. */
 export function guestListForm(desk: Desk): HTMLElement {
-  const text = pasteField(desk, { ...PASTE_LIMITS, refusal: t("desk.guestList.tooLong") });
+  const text = pasteField(desk, { ...PASTE_LIMITS, refusal: t("desk.guestList.tooLong") }, desk.pastedGuests);
   text.required = true;
+  text.addEventListener("input", () => (desk.pastedGuests = text.value));
   const check = async () => review(desk, text.value, await readList(desk, text.value));
   return h("form", { class: "desk-stack desk-list-form" },
     field(t("desk.guestList"), text),
@@ -115,6 +116,7 @@ function leftOutItem({ line, text, reason, name }: LeftOutLine, tick: Tick): HTM
 }
 
 function offerCards(desk: Desk, invites: readonly Invite[]): void {
+  desk.pastedGuests = "";
   const print = desk.button(t("desk.print"), () => printCards(desk, invites), "main");
   desk.openStep({
     title: t("desk.did.invite", { target: invites.length }),
