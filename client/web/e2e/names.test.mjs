@@ -49,6 +49,23 @@ check("a name belongs to its first taker, on a second device too, and the host k
   ignoreFaults(/status of (401|409|422)|WebSocket/);
 });
 
+check("a device says so if its link was replaced elsewhere, also if its page was closed then", async () => {
+  for (const [name, isOpen] of [["Una", true], ["Vic", false]]) {
+    const page = await open(DESKTOP, name);
+    await page.reload();
+    await signedInAs(page, name);
+    assert.equal(await page.textContent("#toasts"), "");
+    const address = page.url();
+    if (!isOpen) await page.goto("about:blank");
+    await adminApi("people/link", "POST", { user: name });
+    if (!isOpen) await page.goto(address);
+    await waitText(page, "#toasts", `You are no longer signed in as ${name}`);
+    await signedInAs(page, "anon-");
+    await page.context().close();
+  }
+  ignoreFaults(/status of 401|WebSocket/);
+});
+
 check("after three tiles a name is offered, and it keeps the tiles, the cooldown and the waiting tile", async () => {
   await settings({ cooldown_ms: 0 });
   player = suite.pages.player = await open({ ...SMALL_PHONE, ...WIFI }, "", undefined, "#300,300,24");

@@ -6,7 +6,7 @@ import { keepsCookies } from "./base/cookies.ts";
 import { element, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
 import { isAnonymous } from "./base/names.ts";
-import { saveObject } from "./base/prefs.ts";
+import { loadObject, saveObject } from "./base/prefs.ts";
 import { isNamed, userWords } from "./base/words.ts";
 import { loadFeature, type AccountPage, type Change } from "./features.ts";
 import { askedToPoll, tellTabs } from "./watcher.ts";
@@ -19,8 +19,15 @@ const HOLD_KEY = "placed.hold";
 /** A tab reconnects after this long, in case the tab that asked it to wait was closed. */
 const HOLD_MS_MAX = 60_000;
 
+/** Where the browser keeps the player's name, to notice a sign-in that has ended while the page was closed. */
+const NAME_KEY = "placed.name";
+
 /** A guest's tile waits this long for the session to connect as the new user. Then it is refused. */
 const JOIN_MS_MAX = 15_000;
+
+async function untilShown(): Promise<void> {
+  if (document.hidden) await new Promise((shown) => document.addEventListener("visibilitychange", shown, { once: true }));
+}
 
 /** What the account button needs of the page. */
 export interface AccountHost {
@@ -47,6 +54,7 @@ export class Account {
   #user = "";
   #name = ""; // the whole name, once it is known
   #keepsNames = false;
+  #hasLinks = false; // personal links are the way back to a name
   #changing = false; // the dialog has changed who is signed in, and the session does not know it yet
   #holdTimer = 0;
   #anonymousAllowed: boolean | null = null; // null: not known yet
@@ -70,6 +78,7 @@ export class Account {
   setConfig(c: Config): void {
     this.#mayJoin = this.#anonymousAllowed = c.auth === "open" && !c.room;
     this.#keepsNames = c.auth === "open" && c.keepsNames;
+    this.#hasLinks = c.auth === "open";
     this.byCard = c.byCard;
   }
 
@@ -113,26 +122,39 @@ export class Account {
   /** Shows who is signed in; "" for nobody. */
   show(user: string): void {
     if (user !== "") this.#mayJoin = this.#anonymousAllowed === true;
-    const wasSignedOut = user === "" && isNamed(this.#user) && !this.#changing;
-    if (wasSignedOut && this.byCard) this.#page.toast(t("account.signedOut"));
-    if (user !== this.#user) void this.#setUser(user);
+    if (user !== this.#user) {
+      if (!this.#changing) void this.#noticeSignOut(user);
+      void this.#setUser(user);
+    }
     this.#button.dataset["user"] = user;
     this.#button.classList.toggle("guest", this.guest); // a guest can place without the button, so it does not stand out
     setText(this.#button, user === "" ? t(this.guest ? "account.chooseTitle" : "account.signIn") : userWords(this.#name));
     this.#button.title = user === "" ? "" : isNamed(user) ? t("account.change") : t("account.chooseTitle");
   }
 
+  /** Tells the player if they have lost their name without signing out here. user is who they become. */
+  async #noticeSignOut(user: string): Promise<void> {
+    const former = loadObject(NAME_KEY, { user: "" }).user;
+    const endedNow = user === "" && isNamed(this.#user) && (this.byCard || this.#hasLinks);
+    const endedEarlier = this.#user === "" && isAnonymous(user) && former !== "";
+    if (!endedNow && !endedEarlier) return;
+    const name = userWords(this.#name || former);
+    await untilShown();
+    this.#page.toast(this.byCard ? t("account.signedOut") : t("account.linkEnded", { user: name }));
+  }
+
   /** Tells the player that the staff has renamed them. A hidden page waits until it is shown. */
   async renamed(former: string, user: string): Promise<void> {
     if (!isNamed(former)) return; // they chose the name themselves
     await this.#setUser(user);
-    if (document.hidden) await new Promise((shown) => document.addEventListener("visibilitychange", shown, { once: true }));
+    await untilShown();
     if (user === this.#user) this.#page.toast(t("account.renamed", { user: this.#name }));
   }
 
   async #setUser(user: string): Promise<void> {
     this.#user = this.#name = user;
     this.#changing = false;
+    saveObject(NAME_KEY, { user: isNamed(user) ? user : "" });
     const name = await fetchWholeName(user);
     if (user !== this.#user) return;
     this.#name = name;

@@ -53,7 +53,7 @@ export class Sender {
       // Both texts name the replaced tile. They differ in how they describe the queue's limit.
       this.tell(t(singleSlotQueue ? "place.replaced" : "place.queueFull", position));
     } else if (result.armed && this.#session.cooldown.leftMs() > 0) { // the tile is queued until the cooldown ends
-      // Both texts ask to keep the page open. place.armed adds that another tile would replace this tile.
+      // Both texts ask to keep the page open. place.armed adds when the tile will be placed.
       this.tell(t(singleSlotQueue ? "place.armed" : "place.keepOpen"));
     } else if (result.armed) { // the tile is queued for the undo delay, or behind earlier tiles
       this.tell(t("place.keepOpen"));
