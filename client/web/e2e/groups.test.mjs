@@ -27,6 +27,10 @@ check("an editor founds a group, and a follower gets it from the link", async ()
   await editor.click("#group-found-open");
   await editor.check("#group-listed");
   await checkPanel(editor, "#group-found");
+  await editor.fill("#group-name", "admin");
+  await editor.click("#group-name-save");
+  await waitExactText(editor, "#group-name-error", /^This name is reserved/);
+  ignoreFaults(/status of 4/);
   await editor.fill("#group-name", "Night owls");
   await editor.click("#group-name-save");
   await editor.waitForSelector("#directory-note:empty", { state: "attached" });

@@ -2,6 +2,7 @@
 
 import { h, Refused, setText, t, userWords } from "../../app.js";
 import type { Ban, HistoryPage } from "../../protocol/api.gen.ts";
+import { userPath } from "../user-history/api.ts";
 import type { Desk } from "./desk.ts";
 import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
 import { PeopleCheck } from "./people-check.ts";
@@ -174,7 +175,7 @@ function latestTiles(desk: Desk, user: string): HTMLElement {
     const caption = hint(t("desk.person.latest", { user: userWords(user) }));
     frame.append(personPicture(desk, pictureOfHistory(items)), caption);
   };
-  desk.server.get<HistoryPage>(`users/${encodeURIComponent(user)}/history?limit=${LATEST_TILES}`)
+  desk.server.get<HistoryPage>(`${userPath(user)}/history?limit=${LATEST_TILES}`)
     .then(show, () => frame.append(hint(t("desk.noPicture"))));
   return frame;
 }

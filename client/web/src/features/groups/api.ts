@@ -17,7 +17,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   refused: "group.limit",
   name_taken: "group.nameTaken",
   user_name: "group.badName",
-  user_reserved: "group.badName",
+  user_reserved: "group.reservedName",
 };
 
 async function request(method: string, path: string, body?: object, ms = REQUEST_MS_MAX): Promise<Response> {
