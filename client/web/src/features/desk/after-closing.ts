@@ -39,7 +39,7 @@ async function findAtlas(desk: Desk): Promise<URL | null> {
 }
 
 function checklist(desk: Desk, atlas: URL): Child[] {
-  const download = (kind: "film" | "backup") => {
+  const download = (kind: "picture" | "film" | "backup") => {
     const button: HTMLElement = downloadButton(desk, kind, () => button.classList.add("desk-done"));
     return button;
   };
@@ -47,7 +47,7 @@ function checklist(desk: Desk, atlas: URL): Child[] {
   return [
     h("h2", {}, t("desk.afterTitle")),
     h("ol", { class: "desk-list" },
-      item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(atlas.href), download("film"))),
+      item(`1. ${t("desk.afterFilm")}`, [], row(atlasLink(atlas.href), download("picture"), download("film"))),
       item(`2. ${t("desk.afterBackup")}`, [t("desk.backupNote")], download("backup")),
       item(`3. ${t("desk.nextEvent")}`, [t("desk.afterNextHint")], desk.button(`${t("desk.afterNext")}…`, startNext))),
   ];
