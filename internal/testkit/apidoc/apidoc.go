@@ -110,6 +110,9 @@ func CheckResponse(operation *openapi3.Operation, res *http.Response, body []byt
 
 // CheckRequest validates a JSON request body against its operation.
 func CheckRequest(operation *openapi3.Operation, body []byte) error {
+	if len(body) == 0 && !operation.RequestBody.Value.Required {
+		return nil
+	}
 	return checkJSON(operation.RequestBody.Value.Content.Get("application/json").Schema, body)
 }
 
