@@ -35,6 +35,9 @@ const banHistoryTimeout = 5 * time.Second
 // Ban stores a ban or an unban, adds it to the user's history, and returns the end of the ban that is now in force.
 // It succeeds even if the history cannot be written. The log then shows the ban only until the user's next one.
 func (s *Service) Ban(ctx context.Context, r BanRequest) (untilMs int64, _ error) {
+	if earlier, isRepeat := s.cfg.People.Bans.Earlier(ctx); isRepeat {
+		return earlier.UntilMs, nil
+	}
 	replaced, err := s.banOf(ctx, r.User)
 	if err != nil && !r.ByOperator {
 		return 0, err

@@ -32,27 +32,27 @@ func (iv *Invites) Create(ctx context.Context, r board.InviteRequest) ([]board.N
 		return nil, fmt.Errorf("people: %d names for %d invites", len(r.Names), r.Count)
 	}
 	created := event.Created{ExpiresMs: r.ExpiresMs, By: r.By, Why: r.Why}
-	var ids []string
 	for i := range r.Count {
 		invite := event.NewEntry{ID: event.NewID()}
 		if named {
 			invite.Owner.Name = board.Name(r.Names[i])
 		}
 		created.Entries = append(created.Entries, invite)
-		ids = append(ids, invite.ID)
 	}
 	if named {
-		if err := iv.storeNames(ctx, &created); err != nil {
+		err := iv.storeNames(ctx, &created)
+		isRepeat := iv.journal.Earlier(ctx) != nil // its first attempt has taken the names
+		if err != nil && !isRepeat {
 			return nil, err
 		}
 	}
-	err := iv.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	stored, err := iv.journal.SubmitOnce(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		return iv.registry.DecideInvites(created, nowMs)
 	})
 	if err != nil {
 		return nil, err
 	}
-	list, _ := iv.directory.describeLinks(ctx, ids) // the invites exist, and their rows have just been cached
+	list, _ := iv.directory.describeLinks(ctx, entryIDsOf(stored)) // the invites exist, even if a read fails
 	return list, nil
 }
 

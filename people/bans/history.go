@@ -28,7 +28,7 @@ func NewHistory(journal *event.Journal, state *State) *History {
 
 // Record adds a ban or an unban to the user's history. replaced is what their row held before.
 func (h *History) Record(ctx context.Context, ban, replaced board.Ban) error {
-	return h.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	_, err := h.journal.SubmitOnce(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		ban.AtMs = nowMs
 		if records := h.state.records[ban.User]; len(records) > 0 { // the order must hold even if clocks differ
 			previous := records[len(records)-1]
@@ -36,6 +36,17 @@ func (h *History) Record(ctx context.Context, ban, replaced board.Ban) error {
 		}
 		return event.New(ban.AtMs, event.Banned{Ban: ban, Found: h.state.unrecorded(replaced)}), nil
 	})
+	return err
+}
+
+// Earlier returns the ban or unban that the context's request has recorded before, if any. It does no I/O.
+func (h *History) Earlier(ctx context.Context) (_ board.Ban, found bool) {
+	earlier := h.journal.Earlier(ctx)
+	if earlier == nil {
+		return board.Ban{}, false
+	}
+	banned, found := earlier.Body.(event.Banned)
+	return banned.Ban, found
 }
 
 // Recorded returns the ban that results from a user's history. It does no I/O.

@@ -68,9 +68,10 @@ func (s *Service) Correct(
 		By:              by,
 		Why:             why,
 	}
-	return s.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	_, err := s.journal.SubmitOnce(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		return event.New(nowMs, corrected), nil
 	})
+	return err
 }
 
 // All returns all corrections, also of events that this board lacks. Callers must not change the list.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/people/internal/event"
 )
 
@@ -64,13 +65,12 @@ func (s *Service) Add(ctx context.Context, report board.Report) error {
 // Settle closes an open report and returns it.
 // If somebody else was first, the error wraps board.ErrRefused and names them.
 func (s *Service) Settle(ctx context.Context, id string, state board.ReportState, by string) (board.Report, error) {
-	var closed board.Report
-	err := s.journal.SubmitCaughtUp(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	ctx = idempotency.Part(ctx, id) // one request may close several reports
+	stored, err := s.journal.SubmitOnce(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		report, err := s.state.asClosed(id, state, by, nowMs)
 		if err != nil {
 			return nil, err
 		}
-		closed = report
 		return s.state.handledEvent(report, nowMs), nil
 	})
 	if already, ok := errors.AsType[alreadyClosedError](err); ok {
@@ -83,7 +83,7 @@ func (s *Service) Settle(ctx context.Context, id string, state board.ReportState
 	}
 	s.journal.RLock()
 	defer s.journal.RUnlock()
-	return s.state.withoutErasedName(closed), nil
+	return s.state.withoutErasedName(stored.Body.(event.ReportHandled).Report), nil
 }
 
 // SettleByJob closes a report because a rollback hides its placement. It does nothing unless the report is open.

@@ -61,7 +61,8 @@ func (s *Service) Set(ctx context.Context, on bool, by, why string) error {
 	if on {
 		set.Seed = event.NewID() // a counter would bring old codes back after a restore
 	}
-	return s.journal.Submit(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
+	_, err := s.journal.SubmitOnce(ctx, event.StaffQueue, func(nowMs int64) (*event.Event, error) {
 		return event.New(nowMs, set), nil
 	})
+	return err
 }

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -115,6 +116,7 @@ func (m *Mux) Add(at Mount, routes ...Route) {
 }
 
 // serve calls a route's handler if the caller has its role.
+// The context of a change has the request ID, by which the services recognise a repeat.
 func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) error {
 	if route.CatchesUp() && at.checkStore(route) == nil {
 		r = r.WithContext(at.CatchUp(r))
@@ -138,6 +140,9 @@ func (at *Mount) serve(route *Route, w http.ResponseWriter, r *http.Request) err
 		return err
 	}
 	ctx := context.WithValue(r.Context(), callerKey{}, caller)
+	if route.Method != http.MethodGet {
+		ctx = idempotency.With(ctx, r.Header.Get(idempotency.Header), string(caller.User), r.Method, r.URL.Path)
+	}
 	if at.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, cmp.Or(route.Timeout, at.Timeout))

@@ -16,6 +16,8 @@ import (
 type Event struct {
 	AtMs int64 // Unix milliseconds
 	Body Body
+	// RequestID is the idempotency.ID of the request that a new event completes, or "". It is stored in Attempt.
+	RequestID string
 
 	// The Journal sets the fields below when it appends the event.
 	Attempt string // random, so that no two events have the same bytes

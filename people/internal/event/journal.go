@@ -7,7 +7,10 @@ import (
 	"sync"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/people/internal/journal"
 	"github.com/placed-board/placed/store"
 )
@@ -53,11 +56,14 @@ type Journal struct {
 	cfg     Config
 	records *journal.Journal[Event]
 	version uint64 // of the last event that was applied
+
+	byRequest *lru.Cache[string, *Event] // the latest events that have a request ID
 }
 
 // NewJournal returns a journal that has read nothing. It takes decisions after Start.
 func NewJournal(cfg Config) *Journal {
-	j := &Journal{cfg: cfg}
+	byRequest, _ := lru.New[string, *Event](requestsMax) // only a size below 1 fails
+	j := &Journal{cfg: cfg, byRequest: byRequest}
 	j.records = journal.New(journal.Config[Event]{
 		Name:        "people",
 		Store:       cfg.Store,
@@ -136,7 +142,7 @@ func (j *Journal) encode(e *Event) ([]byte, error) {
 	if err := j.cfg.Validate(e); err != nil {
 		return nil, fmt.Errorf("people: invalid record: %w", err)
 	}
-	e.Attempt = NewID()
+	e.Attempt = idempotency.Attempt(e.RequestID, NewID())
 	e.SignIn = j.cfg.SignIn
 	return Encode(e)
 }
@@ -157,6 +163,7 @@ func (j *Journal) apply(_ context.Context, stored store.JournalEntry) error {
 		return fmt.Errorf("people: event %d: %w: %w", stored.Version, store.ErrCorrupt, err)
 	}
 	j.cfg.Apply(e)
+	j.rememberRequest(e)
 	j.version = stored.Version
 	return nil
 }

@@ -120,11 +120,14 @@ func (h *People) readChange(w http.ResponseWriter, r *http.Request) (board.Perso
 	if err := staff.ReadChange(w, r, &body); err != nil {
 		return board.PersonChange{}, err
 	}
-	user, err := h.Users.Resolve(r.Context(), body.User)
-	if err != nil {
-		return board.PersonChange{}, err
+	change := board.PersonChange{Name: board.Name(body.Name), Staff: true, By: body.By, Why: body.Why}
+	change.User = h.Registry.ChangedEarlier(r.Context())
+	if change.User != "" {
+		return change, nil
 	}
-	return board.PersonChange{User: user, Name: board.Name(body.Name), Staff: true, By: body.By, Why: body.Why}, nil
+	var err error
+	change.User, err = h.Users.Resolve(r.Context(), body.User)
+	return change, err
 }
 
 // postRename answers POST /people/rename. This node hides the old name at once, and others within a second.
@@ -189,7 +192,7 @@ func (h *People) postNewLink(w http.ResponseWriter, r *http.Request) error {
 	if err := checkTargetsNoHost(r, h.Registry, string(change.User)); err != nil {
 		return err
 	}
-	if !h.Auth.Mode().HasLinks() {
+	if !h.Auth.Mode().HasLinks() && !h.Registry.IsRepeat(r.Context()) {
 		if !h.Registry.Directory.LockedOut(change.User) {
 			return problem.New(problem.Refused, "this board has no links, and that player is not signed out")
 		}

@@ -87,6 +87,9 @@ func (h *Roles) nameForRole(ctx context.Context, typed board.UserID) (board.User
 
 // checkRequest refuses a role that has expired already, and a change that a host may not make.
 func (h *Roles) checkRequest(r *http.Request, request *board.RoleRequest) error {
+	if h.Registry.IsRepeat(r.Context()) { // its first attempt may have made the person a host
+		return nil
+	}
 	if request.ExpiresMs != 0 && !staff.InFuture(request.ExpiresMs) {
 		return staff.BadRequestf("expires_ms must be in the future. Leave it out for a role that never expires")
 	}

@@ -14,7 +14,9 @@ type Event struct {
 	// Attempt is random, so that a node recognises its own event.
 	// If it is empty, the service sets Attempt and AtMs when it appends the event.
 	Attempt string
-	AtMs    int64
+	// RequestID is the idempotency.ID of the request that a new event completes, or "". It is stored in Attempt.
+	RequestID string
+	AtMs      int64
 }
 
 // Body says what has happened. It is one of the structs below.
