@@ -3,7 +3,6 @@ package bans_test
 import (
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/people"
 	"github.com/placed-board/placed/people/reports"
 	"github.com/placed-board/placed/store"
@@ -91,13 +91,49 @@ func TestWhichRequestsJoinARemoval(t *testing.T) {
 }
 
 // A user whose ban was lifted may have painted again, so the same request is no repeat for them.
+// If it joined the first removal, one undo would bring back both drawings.
 func TestRepeatRemovesAnUnbannedUserAgain(t *testing.T) {
 	s, request := open(t, mem.New()), removalOf("Ada", board.BannedForever, "eve", "mal")
-	remove(t, s, request)
+	first := remove(t, s, request)
 	must(t, s.Bans.Record(t.Context(), board.Ban{User: "eve", By: "Bo"}, board.Ban{User: "eve"}))
-	remove(t, s, request)
-	if actions := s.Bulk.Actions(); len(actions) != 2 || !slices.Equal(actions[1].Users, []board.UserID{"eve"}) {
-		t.Errorf("got %+v, want a second part for eve", actions)
+	second := remove(t, s, request)
+	if second == first || s.Bans.Recorded("eve").UntilMs != board.BannedForever {
+		t.Errorf("got %+v, want a second removal that bans eve", s.Bulk.Actions())
+	}
+	if retry := remove(t, s, request); retry != second || len(s.Bulk.Actions()) != 2 {
+		t.Errorf("got %+v, want a retry to store nothing", s.Bulk.Actions())
+	}
+}
+
+func TestKeyTellsARetryFromASecondRemoval(t *testing.T) {
+	for name, c := range map[string]struct {
+		firstKey, secondKey string
+		banUntilMs          int64
+		liftsBan            bool
+		wantSame            bool
+	}{
+		"a retry":                           {"a", "a", 0, false, true},
+		"a retry without a key":             {"", "", 0, false, true},
+		"a retry after the ban was lifted":  {"a", "a", board.BannedForever, true, true},
+		"another request for a banned user": {"a", "b", board.BannedForever, false, true},
+		"another removal without a ban":     {"a", "b", 0, false, false},
+		"another removal after an unban":    {"a", "b", board.BannedForever, true, false},
+	} {
+		s, request := open(t, mem.New()), removalOf("Ada", c.banUntilMs, "eve")
+		first, err := s.Bulk.BeginRemoval(idempotency.With(t.Context(), c.firstKey), request)
+		must(t, err)
+		must(t, s.Bulk.Finish(t.Context(), s.Bulk.Actions()[0].AtMs))
+		if c.liftsBan {
+			must(t, s.Bans.Record(t.Context(), board.Ban{User: "eve", By: "Bo"}, board.Ban{User: "eve"}))
+		}
+		second, err := s.Bulk.BeginRemoval(idempotency.With(t.Context(), c.secondKey), request)
+		must(t, err)
+		if same := second == first; same != c.wantSame {
+			t.Errorf("%s: the same removal: %t, want %t", name, same, c.wantSame)
+		}
+		if c.liftsBan && c.wantSame && s.Bans.Recorded("eve").UntilMs != 0 {
+			t.Errorf("%s has banned the user again", name)
+		}
 	}
 }
 
@@ -129,12 +165,15 @@ func TestRepeatCompletesAnInterruptedRemoval(t *testing.T) {
 	})
 	request := removalOf("Ada", board.BannedForever, trolls(0, board.RemovalUsersMax)...)
 	request.Why = strings.Repeat(`"`, board.WhyBytesMax)
-	if _, err := open(t, st).Bulk.BeginRemoval(t.Context(), request); err == nil {
+	ctx := idempotency.With(t.Context(), "key")
+	if _, err := open(t, st).Bulk.BeginRemoval(ctx, request); err == nil {
 		t.Fatal("the store has failed, but the removal has not")
 	}
 	s := open(t, st)
 	first := s.Bulk.Actions()[0].ID
-	if id := remove(t, s, request); id != first || storedUsers(s) != board.RemovalUsersMax {
+	id, err := s.Bulk.BeginRemoval(ctx, request)
+	must(t, err)
+	if id != first || storedUsers(s) != board.RemovalUsersMax {
 		t.Errorf("got removal %s with %d users, want %s with each user once", id, storedUsers(s), first)
 	}
 }

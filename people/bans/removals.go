@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/people/internal/event"
 )
 
@@ -24,6 +25,8 @@ const (
 //
 // If a removal in effect has mostly the same users, the request joins it and stores only what is new. So a retry
 // completes an interrupted removal, and one undo reverses two moderators' requests for the same users.
+// But if one of those users has been free to paint in between, the request begins a removal of its own.
+// A repeat with the same idempotency key stores nothing, whatever has happened since.
 func (b *Bulk) BeginRemoval(ctx context.Context, request board.BulkAction) (string, error) {
 	request.Kind = board.BulkRemoval
 	request.Names = len(request.Users)
@@ -35,10 +38,18 @@ func (b *Bulk) BeginRemoval(ctx context.Context, request board.BulkAction) (stri
 		part.ID = id
 		part.AtMs = b.state.nextActionMs(nowMs)
 		part.Users = left[:min(len(left), partUsersMax)]
-		return b.state.begunEvent(part)
+		e := b.state.begunEvent(part)
+		if isLast := len(left) <= partUsersMax; isLast { // until then, a repeat has work left to do
+			e.RequestID = idempotency.ID(ctx)
+		}
+		return e
 	}
 	decideFirstPart := func(nowMs int64) (*event.Event, error) {
-		id, left = b.state.removalFor(&request, nowMs)
+		if earlier := b.journal.Earlier(ctx); earlier != nil {
+			id, left = earlier.Body.(event.BulkBegun).Action.ID, nil
+			return nil, nil
+		}
+		id, left = b.state.removalFor(&request, idempotency.ID(ctx) != "", nowMs)
 		if len(left) == 0 {
 			return nil, nil
 		}
@@ -79,8 +90,9 @@ func (st *State) removalsInEffect() map[string][]*board.BulkAction {
 
 // removalFor returns the ID of the removal that a request joins or begins, and the users whom it has to add.
 // If the request could join several removals, it joins the newest.
-func (st *State) removalFor(request *board.BulkAction, nowMs int64) (id string, toAdd []board.UserID) {
+func (st *State) removalFor(request *board.BulkAction, hasKey bool, nowMs int64) (id string, toAdd []board.UserID) {
 	var newestMs int64
+	undos := undosInEffect(st.actions)
 	for candidate, parts := range st.removalsInEffect() {
 		beganMs := parts[0].AtMs
 		stored := usersOf(parts)
@@ -93,9 +105,18 @@ func (st *State) removalFor(request *board.BulkAction, nowMs int64) (id string, 
 		if !hasMostOfRemoval || !isMostlyInRemoval || beganMs < newestMs {
 			continue
 		}
+		// Without a key, a request for users who are not banned may be a retry, which must not act twice.
+		finished := beganMs <= st.finishedMs
+		wasFreeToPaint := func(user board.UserID) bool {
+			isBanned := banAfter(st.records[user], undos).UntilMs > nowMs
+			return stored[user] && (st.unbannedAfter(user, beganMs) || hasKey && finished && !isBanned)
+		}
+		if unstored == 0 && slices.ContainsFunc(request.Users, wasFreeToPaint) {
+			continue
+		}
 		uncovered := without(request.Users, st.covered(request, parts, nowMs))
 		recent := nowMs-beganMs < joinWithinMs
-		unfinished := unstored > 0 || beganMs > st.finishedMs
+		unfinished := unstored > 0 || !finished
 		if recent || unfinished || len(uncovered) == 0 {
 			id = candidate
 			toAdd = uncovered
@@ -106,6 +127,11 @@ func (st *State) removalFor(request *board.BulkAction, nowMs int64) (id string, 
 		return event.NewID(), request.Users
 	}
 	return id, toAdd
+}
+
+// unbannedAfter reports whether somebody has lifted a user's ban after a time.
+func (st *State) unbannedAfter(user board.UserID, atMs int64) bool {
+	return slices.ContainsFunc(st.records[user], func(r banRecord) bool { return r.UntilMs == 0 && r.AtMs > atMs })
 }
 
 // covered returns the users whom these parts already ban and roll back as the request asks.
