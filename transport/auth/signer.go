@@ -103,6 +103,11 @@ func (s *Signer) claimID(anonymous board.UserID) string {
 	return hex.EncodeToString(s.derive("claim", string(anonymous))[:entryIDBytes])
 }
 
+// replacementID returns the ID of the entry that a player gets by replacing their link with a secret.
+func (s *Signer) replacementID(secret string) string {
+	return hex.EncodeToString(s.derive("replacement", secret)[:entryIDBytes])
+}
+
 // Seal makes the token of an identity. It holds no role, so a role can be removed at any time.
 func (s *Signer) Seal(who Identity) string {
 	payload := make([]byte, userOffset, userOffset+len(who.User)+macBytes)

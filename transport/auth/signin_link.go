@@ -193,6 +193,7 @@ type ownLink struct {
 	Anonymous   bool         `json:"anonymous"`
 	Link        string       `json:"link"`                 // "" unless the caller owns their name by more than an address
 	NameStays   bool         `json:"name_stays,omitempty"` // an erasure would only hide the caller's name
+	Invited     bool         `json:"invited,omitempty"`    // the link is an invite, so it may be on a printed card
 }
 
 // postLink answers POST /api/v1/link with the caller's personal link. It is a POST so that nothing caches it.
@@ -205,6 +206,7 @@ func (s *LinkSignIn) postLink(w http.ResponseWriter, r *http.Request) error {
 	answer.NameStays = who.User != "" && s.registry.Erasures.KeepsName(who.User)
 	if who.hasEntry() && !who.byAddress {
 		answer.Link = s.URL(who.entryID)
+		answer.Invited = who.invited
 	}
 	return httpjson.Write(w, http.StatusOK, answer)
 }
