@@ -117,6 +117,23 @@ func (s *Service) List(ctx context.Context, keep func(*board.Group) bool) ([]boa
 	return list, nil
 }
 
+// ErasureEffects returns the names of the shown groups that erasing a user would dissolve, and would rename.
+func (s *Service) ErasureEffects(user board.UserID) (dissolved, renamed []board.Name) {
+	s.lockForReading()
+	defer s.mu.RUnlock()
+	for _, g := range s.state.shown {
+		switch {
+		case len(g.stored.editors) == 1 && g.stored.isEditor(user):
+			dissolved = append(dissolved, g.Name)
+		case g.view.name.player() == user && g.Name != neutralName(g.ID):
+			renamed = append(renamed, g.Name)
+		}
+	}
+	slices.Sort(dissolved)
+	slices.Sort(renamed)
+	return dissolved, renamed
+}
+
 // Members returns the editors and followers of a group for whom keep is true. keep must not block.
 // Only an editor may ask; anybody else gets nobody.
 func (s *Service) Members(id board.GroupID, editor board.UserID, keep func(board.UserID) bool) []board.UserID {

@@ -20,6 +20,10 @@ type myGroups struct {
 	Following   board.GroupID        `json:"following"`
 	Editing     []board.GroupSummary `json:"editing"`
 	TilesNeeded int                  `json:"tiles_needed"`
+
+	// The names of the groups that the caller's erasure would dissolve, and would rename.
+	ErasureDissolves []board.Name `json:"erasure_dissolves,omitempty"`
+	ErasureRenames   []board.Name `json:"erasure_renames,omitempty"`
 }
 
 // getMine answers GET /api/v1/me/group.
@@ -39,7 +43,9 @@ func (a *API) getMine(w http.ResponseWriter, r *http.Request, who auth.Identity)
 		return err
 	}
 	followed, _ := a.deps.Groups.Versions(who.User, "")
-	return httpjson.Write(w, http.StatusOK, myGroups{followed.ID, append([]board.GroupSummary{}, editing...), needed})
+	mine := myGroups{Following: followed.ID, Editing: append([]board.GroupSummary{}, editing...), TilesNeeded: needed}
+	mine.ErasureDissolves, mine.ErasureRenames = a.deps.Groups.ErasureEffects(who.User)
+	return httpjson.Write(w, http.StatusOK, mine)
 }
 
 // putFollowing answers PUT /api/v1/me/group.
