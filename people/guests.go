@@ -53,6 +53,14 @@ func (iv *Invites) guestInRows(ctx context.Context, name board.Name) (board.User
 	return "", nil
 }
 
+// IsErased reports whether a result of GuestCalled is a guest who was erased.
+func (iv *Invites) IsErased(guest board.UserID) bool {
+	iv.journal.RLock()
+	defer iv.journal.RUnlock()
+	isStandIn := !iv.registry.WasInvited(guest)
+	return isStandIn || iv.registry.Names.IsErased(guest)
+}
+
 // FirstName returns the name that a guest had before any rename. It returns their ID if no row has that name.
 func (iv *Invites) FirstName(ctx context.Context, guest board.UserID) (board.Name, error) {
 	if !names.IsGenerated(guest) {

@@ -153,6 +153,27 @@ func TestPastingAgainAddsOnlyNewGuests(t *testing.T) {
 	}
 }
 
+// Nobody gets an erased name again, so without a new name the pupil could never have another card.
+func TestErasedGuestIsOfferedANewName(t *testing.T) {
+	h := startRealNamed(t, "")
+	h.invite(`{"names":["Ann","Fay"]}`)
+	wantNewNames := func(want string) {
+		t.Helper()
+		var guests []roster.ListedGuest
+		decodeOK(t, h.admin("POST", "/admin/v1/invites/parse", `{"text":"Ann,Fay"}`), &guests)
+		if got := fmt.Sprintf("%s,%s", guests[0].NewName, guests[1].NewName); got != want || !guests[1].Invited {
+			t.Errorf("got %+v, want the new names %q", guests, want)
+		}
+	}
+	wantNewNames(",")
+	wantStatus(t, "the erasure", h.admin("POST", "/admin/v1/people/erase", `{"user":"Fay"}`), 200)
+	wantNewNames(",Fay 2")
+	h.invite(`{"names":["Fay 2"]}`)
+	wantNewNames(",")
+	wantStatus(t, "the second erasure", h.admin("POST", "/admin/v1/people/erase", `{"user":"Fay 2"}`), 200)
+	wantNewNames(",Fay 3")
+}
+
 func TestHostChoosesTheColumnsOfAPastedTable(t *testing.T) {
 	h := startRealNamed(t, "")
 	h.invite(`{"names":["Ann","Ed2015"]}`)

@@ -16,6 +16,11 @@ type ListedGuest struct {
 	Name   board.Name `json:"name"`   // Listed, with a number if somebody else has that name
 	// Invited means that the guest has had an invite under Name, whatever has happened to them since.
 	Invited bool `json:"invited"`
+	// NewName is a free name for an invited guest who was erased, and has no new card yet. Nobody gets Name again.
+	// The host decides on that card, because the guest may have erased their data to escape a ban.
+	NewName board.Name `json:"new_name,omitempty"`
+
+	erased bool
 }
 
 // nameGuests gives each guest of a list a name of their own. The result has the order of the list.
@@ -33,6 +38,11 @@ func (h *GuestList) nameGuests(ctx context.Context, listed []board.Name) ([]List
 			return nil, err
 		}
 		namer.given.Add(guests[i].Name)
+	}
+	for i := range guests { // last, so that the numbers of the other guests do not depend on erasures
+		if guests[i].erased {
+			guests[i].NewName = namer.newName(ctx, listed[i])
+		}
 	}
 	return guests, nil
 }
@@ -89,10 +99,28 @@ func (n *guestNamer) name(ctx context.Context, listed board.Name) (ListedGuest, 
 		}
 		if user != "" && !n.matched[user] {
 			n.matched[user] = true
-			return ListedGuest{Listed: listed, Name: name, Invited: true}, nil
+			erased := n.registry.Invites.IsErased(user)
+			return ListedGuest{Listed: listed, Name: name, Invited: true, erased: erased}, nil
 		}
 	}
 	return ListedGuest{}, unusableList(fmt.Errorf("%q is taken, also with a number: shorten or change it", listed))
+}
+
+// newName returns a free name for an erased guest. It returns "" if they have a new card, or if it finds no name.
+func (n *guestNamer) newName(ctx context.Context, listed board.Name) board.Name {
+	for {
+		next, err := n.name(ctx, listed)
+		if err != nil {
+			return ""
+		}
+		n.given.Add(next.Name)
+		if !next.Invited {
+			return next.Name
+		}
+		if !next.erased {
+			return ""
+		}
+	}
 }
 
 func numbered(name board.Name, number int) (board.Name, error) {

@@ -75,13 +75,14 @@ function review(desk: Desk, text: string, first: GuestsPreview): void {
 function guestsView({ table, guests, left_out }: GuestsPreview, tick: Tick): Child[] {
   if (table?.columns.every((column) => column === "")) return [warning(t("desk.guestList.noColumn"))];
   const fresh = guests.filter(({ invited }) => !invited);
-  const invited = guests.filter((guest) => guest.invited);
+  const invited = guests.filter((guest) => guest.invited && !guest.new_name);
+  const erased = guests.filter(({ new_name }) => new_name);
   const headings = left_out.filter(({ reason }) => reason === "heading");
   const doubtful = left_out.filter(({ name }) => name !== undefined);
   const faults = left_out.filter(({ reason, name }) => reason !== "heading" && name === undefined);
   const nobody = t(invited.length > 0 ? "desk.guestList.nobodyNew" : "desk.guestList.noNames");
   const summary = fresh.length > 0 ? t("desk.guestList.new", { n: fresh.length }) : nobody;
-  const hasOnlyDoubts = fresh.length === 0 && doubtful.length > 0;
+  const hasOnlyDoubts = fresh.length === 0 && doubtful.length + erased.length > 0;
   const invitedTitle = invited.length > 0 ? t("desk.guestList.invited", { n: invited.length }) : "";
   const headingsTitle = headings.length > 0 ? t("desk.guestList.leftOut", { n: headings.length }) : "";
   // A long list of new guests pushes the folded rows out of view.
@@ -94,6 +95,7 @@ function guestsView({ table, guests, left_out }: GuestsPreview, tick: Tick): Chi
     list(faults.map((line) => leftOutItem(line, tick))),
     doubtful.length > 0 ? warning(t("desk.guestList.doubtful")) : "",
     list(doubtful.map((line) => leftOutItem(line, tick))),
+    erased.length > 0 ? list(erased.map((guest) => erasedItem(guest, tick))) : "",
     hasOnlyDoubts ? "" : h("div", { role: "status" }, h("strong", {}, summary), below && hint(below)),
     fresh.length > 0 ? hint(t("desk.guestList.checkHint")) : "",
     list(fresh.map((guest) => guestItem(guest, tick))),
@@ -107,6 +109,11 @@ function guestsView({ table, guests, left_out }: GuestsPreview, tick: Tick): Chi
 function guestItem({ listed, name }: ListedGuest, tick: Tick): HTMLElement {
   const lines = name === listed ? [] : [hint(t("desk.guestList.numbered", { name: listed }))];
   return tickItem(name, lines, true, (on) => tick(name, on));
+}
+
+/** It starts without a tick, because a new card would also end the guest's ban. */
+function erasedItem({ name, new_name }: ListedGuest, tick: Tick): HTMLElement {
+  return tickItem(new_name!, [hint(t("desk.guestList.erased", { name }))], false, (on) => tick(new_name!, on));
 }
 
 function leftOutItem({ line, text, reason, name }: LeftOutLine, tick: Tick): HTMLElement {
