@@ -2,7 +2,9 @@
 
 import { problem, Refused, t, url, userWords } from "../../app.js";
 import { abortAfter } from "../../engine/timeout.ts";
+import { fetchChange } from "../../page/base/changes.ts";
 import type { DeskOverview, SettingsRecord } from "../../protocol/api.gen.ts";
+import { wasApplied, type SentChange } from "./repeated-settings.ts";
 import type { Change } from "./schedule.ts";
 import { conflicts } from "./schedule.ts";
 
@@ -25,10 +27,15 @@ export class Server {
   onLockedOut = (_why: string) => {};
   #lastRequest = 0; // counts requests for the summary
   #lastReply = 0; // the newest of them that has been answered
+  #unconfirmed: SentChange | undefined; // the last change of the settings, unless it has succeeded
 
   /** Sends a request to a route below /api/v1/desk. Throws Refused with a sentence for the moderator, which depends on whether it writes. */
   async fetch(path: string, init: RequestInit, writes = init.method !== "GET"): Promise<Response> {
-    const r = await fetch(url(`desk/${path}`), { cache: "no-store", ...init }).catch(() => {
+    return this.#check(path, fetch(url(`desk/${path}`), { cache: "no-store", ...init }), writes);
+  }
+
+  async #check(path: string, answer: Promise<Response>, writes: boolean): Promise<Response> {
+    const r = await answer.catch(() => {
       throw new Refused(writes ? t("desk.unknown") : t("desk.unreachable"), "");
     });
     if (r.ok) return r;
@@ -42,9 +49,11 @@ export class Server {
     throw refusal;
   }
 
-  async send<T>(method: string, path: string, body?: object, writes?: boolean): Promise<T> {
+  /** Like fetch, with JSON. If it writes, sending it again after a lost answer gives the first result. */
+  async send<T>(method: string, path: string, body?: object, writes = method !== "GET"): Promise<T> {
     const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-    const r = await this.fetch(path, { method, signal: abortAfter(REQUEST_MS_MAX), ...content }, writes);
+    const init = { method, signal: abortAfter(REQUEST_MS_MAX), ...content };
+    const r = await (writes ? this.#check(path, fetchChange(url(`desk/${path}`), init), true) : this.fetch(path, init, false));
     return (r.status === 204 ? null : await r.json()) as T;
   }
 
@@ -68,9 +77,12 @@ export class Server {
     try {
       await retryOn("conflict", async () => {
         const current = await this.get<SettingsRecord>("settings");
+        if (this.#unconfirmed && wasApplied(change, this.#unconfirmed, current)) return;
         if (conflicts(change, seen, current)) throw new Refused(t("desk.stale", { user: userWords(current.by) }), "stale");
+        this.#unconfirmed = { change, base: current.version };
         await this.send("PUT", "settings", { base: current.version, ...change });
       });
+      this.#unconfirmed = undefined;
     } finally {
       await this.refresh();
     }

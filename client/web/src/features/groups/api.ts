@@ -2,6 +2,7 @@
 
 import { problem, Refused, t, url } from "../../app.js";
 import { abortAfter } from "../../engine/timeout.ts";
+import { fetchChange } from "../../page/base/changes.ts";
 import type { Group, GroupActivity, MyGroups } from "../../protocol/api.gen.ts";
 import type { GroupSource } from "./tracker.ts";
 
@@ -22,7 +23,8 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 async function request(method: string, path: string, body?: object, ms = REQUEST_MS_MAX): Promise<Response> {
   const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  const r = await fetch(url(path), { method, signal: abortAfter(ms), ...content });
+  const changes = method !== "GET" && !path.endsWith("/reservations"); // a reservation is only advice
+  const r = await (changes ? fetchChange : fetch)(url(path), { method, signal: abortAfter(ms), ...content });
   if (!r.ok) throw await problem(r);
   return r;
 }
