@@ -1,9 +1,11 @@
 // The requests of the account dialog.
 
 import { problem, Refused, url } from "../../app.js";
+import { fetchChange } from "../../page/base/changes.ts";
 import { narrow } from "../../page/base/typed.ts";
 import type { Problem } from "../../protocol/api.gen.ts";
 import { RETRY_WAIT_MS_MAX } from "../../protocol/refusals.ts";
+import { forgetSecret } from "./link-secret.ts";
 
 /** How often a request to a busy server is retried before the player sees the error. */
 const BUSY_RETRIES = 5;
@@ -23,6 +25,7 @@ export interface State {
   readonly anonymous: boolean;
   readonly link: string; // the personal link; "" unless the user owns the name
   readonly name_stays?: boolean; // an erasure would only hide the name
+  readonly invited?: boolean; // the link may be on a printed card
 }
 
 /** The refusal of the first host's link while it comes without a name. */
@@ -53,7 +56,8 @@ export async function post<Answer>(path: string, body: object = {}, captcha = ""
   const headers = { "Content-Type": "application/json", "Placed-Room": roomCode(), "Placed-Captcha": captcha };
   const init = { method: "POST", headers, body: JSON.stringify(body) };
   for (let retries = 0; ; retries++) {
-    const r = await fetch(url(path), init);
+    const r = await (path === "link" ? fetch : fetchChange)(url(path), init); // that route only reads
+    if (r.ok && !path.startsWith("link")) forgetSecret(); // somebody has signed in or out
     if (r.ok) return (r.status === 204 ? undefined : await r.json()) as Answer;
     const refused = await problem(r.clone());
     if (refused.code === "invite_name" && ((await r.json()) as Problem).role === "host") {
@@ -72,7 +76,7 @@ async function fetchOptions(): Promise<Response> {
 
 /** Fetches the state each time, because the host can change the rules while the page is open. */
 export async function fetchState(): Promise<State> {
-  type Who = Pick<State, "user" | "display_name" | "anonymous" | "link" | "name_stays">;
+  type Who = Pick<State, "user" | "display_name" | "anonymous" | "link" | "name_stays" | "invited">;
   const [config, who] = await Promise.all([fetchOptions(), post<Who>("link")]);
   if (!config.ok) throw await problem(config);
   return { ...((await config.json()) as State), ...who, link: who.link && localLink(who.link) };
