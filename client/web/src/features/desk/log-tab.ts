@@ -100,6 +100,9 @@ function title(e: LogEntry): string {
       return t("desk.did.undoOf", { what: removalTitle(e.removal!) });
     case "role":
       return e.role ? `${t(`desk.role.${e.role}`)}: ${isolate(target)}` : t("desk.did.unrole", { target });
+    case "invite":
+    case "revoke": // of several people, the entry names only the first
+      return t(`desk.did.${e.what}`, { target: (e.count === 1 && target) || (e.count ?? "") });
     default:
       return t(`desk.did.${e.what}`, { target: target || (e.count ?? "") });
   }
