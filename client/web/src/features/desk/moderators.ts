@@ -1,6 +1,7 @@
 // The row "Moderators": who has a role, and giving or removing one.
 
 import { h, Refused, t } from "../../app.js";
+import { searchForm } from "../../page/base/typed.ts";
 import type { Invite } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { inviteName, linkButton, showPersonalLink } from "./links.ts";
@@ -43,8 +44,8 @@ function moderatorItem(desk: Desk, m: Invite): HTMLElement {
   return item(user, [t(`desk.role.${m.role}`)], desk.menu(user, [linkButton(desk, m), ...(isMe(desk, m.name) ? [] : others())]));
 }
 
-async function addModerator(desk: Desk, name: string, role: string): Promise<void> {
-  const add = async (choice = {}) => {
+async function addModerator(desk: Desk, typed: string, role: string): Promise<void> {
+  const add = async (name: string, choice = {}) => {
     const entry = await desk.server.send<Invite>("POST", "moderators", { name, role, ...choice });
     desk.closeStep();
     desk.changed();
@@ -52,16 +53,25 @@ async function addModerator(desk: Desk, name: string, role: string): Promise<voi
     else desk.showNotice("good", t("desk.roleGiven", { user: name }));
   };
   try {
-    await add();
+    await add(typed);
   } catch (err) {
     if (codeOf(err) !== "name_taken") throw err;
+    const name = await ownerOf(desk, typed);
+    if (name === undefined) throw err; // the name is reserved, but nobody could get the role under it
     // A troll may have taken the name, so the host decides who gets the role.
     desk.openStep({
       title: t("desk.taken", { user: name }),
       body: [
-        desk.button(t("desk.promote"), () => add({ existing: true })), hint(t("desk.promoteEffect")),
-        desk.button(t("desk.newLink"), () => add({ new_link: true })), hint(t("desk.newLinkEffect")),
+        desk.button(t("desk.promote"), () => add(name, { existing: true })), hint(t("desk.promoteEffect")),
+        desk.button(t("desk.newLink"), () => add(name, { new_link: true })), hint(t("desk.newLinkEffect")),
       ],
     });
   }
+}
+
+/** Returns the exact name of the person whom a host means, who may have typed it in other letter case. */
+async function ownerOf(desk: Desk, typed: string): Promise<string | undefined> {
+  const { people } = await desk.server.get<{ people: Invite[] }>(`people?${new URLSearchParams({ search: typed })}`);
+  const found = people.map(inviteName);
+  return found.find((name) => name === typed) ?? found.find((name) => searchForm(name) === searchForm(typed));
 }
