@@ -52,11 +52,26 @@ func TestPrivateBoardInChromium(t *testing.T) {
 // TestPageInFirefox runs firefox.test.mjs, which drives Firefox.
 func TestPageInFirefox(t *testing.T) {
 	t.Parallel()
-	firefox := os.Getenv("PLACED_FIREFOX")
-	if firefox == "" {
-		firefox = findProgram(t, "Firefox", "firefox-esr", "firefox")
+	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+findFirefox(t))
+}
+
+func findFirefox(t *testing.T) string {
+	if firefox := os.Getenv("PLACED_FIREFOX"); firefox != "" {
+		return firefox
 	}
-	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+firefox)
+	return findProgram(t, "Firefox", "firefox-esr", "firefox")
+}
+
+// TestLostAnswers runs lost-answers.test.mjs in both browsers, against servers that require invites.
+func TestLostAnswers(t *testing.T) {
+	t.Parallel()
+	for browser, firefox := range map[string]string{"Chromium": "", "Firefox": findFirefox(t)} {
+		t.Run(browser, func(t *testing.T) {
+			s := startServer(t, cooldown)
+			s.restart(t, "--auth", "invite")
+			runScript(t, s, "lost-answers.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+firefox)
+		})
+	}
 }
 
 // runScripts runs each script NAME.test.mjs as a parallel subtest, against a server of its own.
