@@ -51,7 +51,7 @@ var routesWithNothingToLose = map[string]string{
 }
 
 // changingFields differ between two answers about the same result: tokens, and the progress of jobs.
-var changingFields = []string{"token", "expires_ms", "charged", "placed", "done", "state", "now_ms", "wait_ms"}
+var changingFields = []string{"token", "json", "expires_ms", "charged", "placed", "done", "state", "now_ms", "wait_ms"}
 
 // repeater sends each change to one node, ignores the answer, and repeats the request on the next node.
 type repeater struct {
@@ -77,7 +77,8 @@ func (r *repeater) sendTwice(who visitor, route, body string, values ...string) 
 	for _, value := range values {
 		path = path[:strings.Index(path, "{")] + value + path[strings.Index(path, "}")+1:]
 	}
-	who.header = http.Header{idempotency.Header: {rand.Text()}}
+	// With an origin, the request is a browser's. Its address then proves nothing about a name.
+	who.header = http.Header{idempotency.Header: {rand.Text()}, "Origin": {who.url}, "Sec-Fetch-Site": {"same-origin"}}
 	lost = who.at(r.nextNode()).send(method, path, body)
 	if lost.status >= http.StatusMultipleChoices {
 		r.t.Fatalf("%s: %d %s", lost.request, lost.status, lost.body)
