@@ -14,6 +14,7 @@ info:
     Pages of `--allowed-origins` get CORS headers and preflights, as bots.md describes.
     In descriptions, "409 name_taken" means status 409 with that code, and "auth jwt" means a node that runs with `--auth jwt`.
     A "costly" request is charged to the budget of its address, and gets 429 rate once that is used up (bots.md).
+    A change of a group, an erasure, and the changes by the staff accept the header Idempotency-Key: a repeat then gets the first result (http-api.md).
     Each node counts the rate limits by itself, except the limit of reports.
     The routes of the desk and of operators see every change that any node has confirmed (cluster-reference.md).
 
@@ -642,14 +643,25 @@ paths:
                   anonymous: {type: boolean}
                   link: {type: string}
                   name_stays: {type: boolean, description: "An erasure would only hide the caller's name: the store and its backups would keep it."}
+                  invited: {type: boolean, description: "The link is an invite, so it may be on a printed card."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/link/replace:
     post:
       tags: [people]
       operationId: postReplaceLink
       summary: Replace the caller's personal link
-      description: The old link, its tokens and its password end. The caller keeps name, role and tiles. Counts as a sign-in. A sign-in by address gets 403 forbidden.
+      description: >-
+        The old link, its tokens and its password end. The caller keeps name, role and tiles. Counts as a sign-in. A sign-in by address gets 403 forbidden.
+        A repeat with the same `secret` needs no token, and gives the same link for as long as that is valid.
       security: [{cookie: []}, {token: []}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                secret: {type: string, minLength: 32, description: "Random, and new for each replacement. It is as secret as the new link."}
       responses:
         "200":
           description: The new identity, which is also set as a cookie, with its link.
@@ -2016,7 +2028,7 @@ paths:
       description: >-
         Bans the users, reverts their placements, and can close their network to newcomers for a day. It leaves out moderators and hosts.
         The work continues after the answer. Repeating the request gives the same removal, and completes it if it was interrupted.
-        A request for much the same users within 10 minutes joins that removal too.
+        A request for much the same users within 10 minutes joins that removal too, unless one of them was unbanned in between. With a new Idempotency-Key, it joins a finished removal only while its users are banned.
       security: [{admin: []}]
       parameters:
         - {$ref: "#/components/parameters/Operator"}
@@ -3240,7 +3252,7 @@ paths:
       operationId: deskPostRemoval
       summary: Ban and roll back many users (moderator)
       description: >-
-        Bans the users, reverts their placements, and can close their network to newcomers for a day. It leaves out moderators and hosts. The work continues after the answer. Repeating the request gives the same removal, and completes it if it was interrupted. A request for much the same users within 10 minutes joins that removal too.
+        Bans the users, reverts their placements, and can close their network to newcomers for a day. It leaves out moderators and hosts. The work continues after the answer. Repeating the request gives the same removal, and completes it if it was interrupted. A request for much the same users within 10 minutes joins that removal too, unless one of them was unbanned in between. With a new Idempotency-Key, it joins a finished removal only while its users are banned.
       security: [{cookie: []}, {token: []}]
       parameters:
         - {$ref: "#/components/parameters/PreviewRect"}
@@ -4211,6 +4223,7 @@ components:
         listed: {type: string, description: The name in the list.}
         name: {type: string, description: The name for the invite. It has a number if somebody else has the listed name.}
         invited: {type: boolean, description: "The guest has had an invite under this name. A rename, a role, a revocation, an expiry or an erasure does not change that."}
+        new_name: {type: string, description: "A free name for an invited guest who was erased, and has no new invite yet."}
     BlockedNames:
       type: object
       required: [names, more]
@@ -5004,6 +5017,8 @@ components:
       properties:
         following: {type: string, description: "The ID of a group; empty for none."}
         editing: {type: array, items: {$ref: "#/components/schemas/GroupSummary"}}
+        erasure_dissolves: {type: array, description: "The names of the groups that the caller's erasure would dissolve, because they have no other editor.", items: {type: string}}
+        erasure_renames: {type: array, description: "The names of the other groups that it would rename, because the caller has chosen that name.", items: {type: string}}
         tiles_needed: {type: integer, description: How many more tiles the caller must place to found a group. It is 0 while the board waits for its opening.}
     GroupSummary:
       type: object

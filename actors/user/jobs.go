@@ -228,7 +228,7 @@ func (l *jobList) start(s *Shard, m StartJob) {
 	// A job's Removal field is the ID of its bulk action, or "" for a single job.
 	active := map[string]bool{} // the IDs of the unfinished bulk actions and single jobs
 	for _, j := range l.all {
-		isRetry := m.Job.Removal != "" && j.ID == m.Job.ID // only the jobs of a bulk action arrive with an ID
+		isRetry := j.ID == m.Job.ID // the jobs of a bulk action, and those of a request with a key, arrive with an ID
 		if isRetry {
 			j.alsoAnswer(m.Reply)
 			return
@@ -252,7 +252,7 @@ func (l *jobList) start(s *Shard, m StartJob) {
 		m.Reply(m.Job, fmt.Errorf("actors: start job: %w: %d jobs are under way already",
 			board.ErrRefused, len(active)))
 	default:
-		number := cmp.Or(bulkJobNumber(&m.Job), s.random())
+		number := cmp.Or(chosenJobNumber(&m.Job), s.random())
 		j := &job{Job: m.Job, number: number, isDirty: true, reply: m.Reply}
 		if err := l.resolveUndo(j); err != nil {
 			m.Reply(m.Job, err)
@@ -264,10 +264,10 @@ func (l *jobList) start(s *Shard, m StartJob) {
 	}
 }
 
-// bulkJobNumber parses the ID of a bulk action's job as the job's number. It returns 0 for other jobs.
-func bulkJobNumber(j *board.Job) uint64 {
+// chosenJobNumber parses the ID with which a job has arrived as the job's number. It returns 0 if there is none.
+func chosenJobNumber(j *board.Job) uint64 {
 	number, err := strconv.ParseUint(j.ID, 16, 64)
-	if err != nil || j.Removal == "" { // Removal is the ID of the bulk action
+	if err != nil {
 		return 0
 	}
 	return number

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/idempotency"
 	"github.com/placed-board/placed/store"
 )
 
@@ -103,6 +104,7 @@ func (o *Operator) startJob(ctx context.Context, job board.Job) (board.Job, erro
 	if err := o.checkWrite(); err != nil {
 		return job, err
 	}
+	job.ID = cmp.Or(job.ID, idempotency.ID(ctx)) // so a repeated request gets its first job
 	return askForChange(ctx, func(reply func(board.Job, error)) {
 		o.router.ToShard(board.OpsShard, user.StartJob{Job: job, Reply: reply})
 	})

@@ -16,7 +16,7 @@ import { linkFrom, openTab } from "./frame.ts";
 import { hideGate } from "./gate.ts";
 import { isLinkSaved, setLinkSaved } from "./link-saved.ts";
 import { appAdvice, explainCookies } from "./obstacles.ts";
-import { isExternal, ownAccountButtons } from "./own-account.ts";
+import { isExternal, ownAccountButtons, resumeReplacement } from "./own-account.ts";
 import { redeemPass } from "./projector-pass.ts";
 import { fetchState, HostNeedsName, post, roomCode, setRoomCode, type State } from "./server.ts";
 import texts from "./texts.json";
@@ -35,6 +35,7 @@ export async function open(page: AccountPage, hash: string): Promise<void> {
   if (hash === "#sign-in=done") return goToDestination();
   const state = await fetchState();
   if (state.user === "" && !isExternal(state) && !keepsCookies()) return explainCookies(hash);
+  if (/^(#room=|$)/.test(hash) && (await resumeReplacement(page, state))) return hideGate();
   noteLink(hash);
   const changed = (change?: Change) => {
     hideGate();
