@@ -109,7 +109,7 @@ func operateRoutes(deps *Deps) []route.Route {
 			Upgrade: deps.Upgrade,
 			Log:     deps.Log,
 		},
-		&operate.Regions{Steering: deps.Steering, AddDelays: deps.AddDelays},
+		&operate.Regions{Steering: deps.Steering, Names: deps.Registry.Directory, AddDelays: deps.AddDelays},
 		&operate.Exports{
 			Exporter:     deps.Exporter,
 			WriteTimeout: deps.WriteTimeout,

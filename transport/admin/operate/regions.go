@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
+	"github.com/placed-board/placed/transport/internal/naming"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/route"
 )
@@ -14,6 +15,7 @@ import (
 // Regions shows the owner and the load of each region, changes the layout, and balances the cluster.
 type Regions struct {
 	Steering  *Steering
+	Names     naming.Directory
 	AddDelays func(context.Context, []board.RegionReport) // fills in the waiting times; optional
 }
 
@@ -50,7 +52,7 @@ func (h *Regions) postChange(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return httpjson.Write(w, http.StatusOK, record)
+	return httpjson.Write(w, http.StatusOK, staff.WithNames(r.Context(), h.Names, naming.Namer.Settings, record))
 }
 
 func (h *Regions) getPlan(w http.ResponseWriter, r *http.Request) error {
