@@ -438,3 +438,13 @@ test("events of a replaced connection are ignored", async () => {
   assert.equal(f.kind, "live");
   assert.equal(f.session.settings?.frozen, false);
 });
+
+test("attempts that hang still begin at most 30 s apart", () => {
+  const f = new Fixture();
+  f.random = 0.999;
+  f.session.connect();
+  for (let i = 0; i < 8; i++) f.clock.advance(30_000);
+  const before = f.connections;
+  for (let i = 0; i < 10; i++) f.clock.advance(30_000);
+  assert.equal(f.connections - before, 10);
+});

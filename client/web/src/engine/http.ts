@@ -3,6 +3,7 @@
 
 import type { Me } from "../protocol/api.gen.ts";
 import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
+import { fetchWhole } from "./timeout.ts";
 
 let base = typeof document === "undefined" ? "" : document.baseURI;
 
@@ -45,7 +46,7 @@ export class Refused extends Error {
 
 /** Fetches the whole board. If `fresh` is set, the request bypasses caches. */
 export async function fetchBoard(fresh: boolean): Promise<BoardBody> {
-  const r = await fetch(url("board"), { cache: fresh ? "reload" : "default" });
+  const r = await fetchWhole(url("board"), { cache: fresh ? "reload" : "default" });
   if (r.ok) return decodeBoard(new Uint8Array(await r.arrayBuffer()));
   const problem = (await r.json().catch(() => null)) as { retry_after_ms?: unknown } | null;
   throw new Refused(`status ${r.status}`, "", Number(problem?.retry_after_ms ?? 0));
@@ -53,5 +54,5 @@ export async function fetchBoard(fresh: boolean): Promise<BoardBody> {
 
 /** Fetches the status of the signed-in user. */
 export async function fetchMe(): Promise<Partial<Me>> {
-  return (await fetch(url("me"), { cache: "no-store" })).json();
+  return (await fetchWhole(url("me"), { cache: "no-store" })).json();
 }

@@ -262,6 +262,8 @@ export class Session {
     const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
     const crowdMs = placing ? 0 : this.#online * RECONNECT_MS_PER_PERSON;
     let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE) * 2 ** this.#attempts);
+    const hasHung = !this.#hasHello && clock.now() - this.#lastMessageMs >= HELLO_MS_MAX;
+    if (hasHung) maxMs = Math.min(maxMs, BACKOFF_MS_MAX - HELLO_MS_MAX); // that time counts towards the longest wait
     if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
     this.#attempts++;
     const ms = maxMs * this.#deps.random();

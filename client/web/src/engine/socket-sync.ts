@@ -142,8 +142,9 @@ export class SocketSync implements Sync {
       },
       (err: unknown) => {
         if (id !== this.#fetchID) return;
-        // A refusal is the server's own answer, so it gives no reason to bypass caches.
+        // A refusal or a stall may come from an overloaded server, so neither is a reason to bypass caches.
         if (err instanceof Refused) this.#retryFetch({ fresh }, err.retryMs);
+        else if (err instanceof DOMException && err.name === "AbortError") this.#retryFetch({ fresh });
         else this.#retryFetch({ fresh: true });
       },
     );

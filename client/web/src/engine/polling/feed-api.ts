@@ -10,9 +10,8 @@ import { Code, CODE_NAMES } from "../../protocol/refusals.ts";
 import type { parseSettings, Settings } from "../../protocol/settings.ts";
 import type * as wire from "../../protocol/wire.ts";
 import { Refused, REVALIDATE, type url } from "../http.ts";
+import { fetchWhole } from "../timeout.ts";
 
-/** A request fails after this long. That is enough for the largest board on a slow network. */
-const REQUEST_MS_MAX = 90_000;
 /** A placement that the node has not answered is sent again after this long. */
 const NO_ANSWER_WAIT_MS = 2000;
 
@@ -79,8 +78,7 @@ function okOrThrow(r: Response): Response {
 
 /** Creates the client for these requests. */
 export function createFeed(tools: FeedTools): FeedAPI {
-  const send = (path: string, init?: RequestInit) =>
-    fetch(tools.url(path), { signal: AbortSignal.timeout?.(REQUEST_MS_MAX) ?? null, ...init });
+  const send = (path: string, init?: RequestInit) => fetchWhole(tools.url(path), init);
   const get = async (path: string) => okOrThrow(await send(path, REVALIDATE));
   return {
     async following() {

@@ -1,0 +1,34 @@
+// The engine's requests behind a proxy that misbehaves.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fetchWhole, STALL_MS_MAX } from "../src/engine/timeout.ts";
+import { installBrowser } from "./fake-browser.ts";
+import { flushPromises, TestClock } from "./support.ts";
+
+/** Starts a download whose bytes the test delivers through `body`. `outcome` gets its text or its error's name. */
+function download() {
+  const clock = new TestClock();
+  installBrowser(clock);
+  let body!: ReadableStreamDefaultController<Uint8Array>;
+  const stream = new ReadableStream<Uint8Array>({ start: (controller) => void (body = controller) });
+  globalThis.fetch = async (_, init) => {
+    init!.signal!.addEventListener("abort", () => body.error(init!.signal!.reason));
+    return new Response(stream);
+  };
+  const outcome = fetchWhole(new URL(location.href)).then((r) => r.text(), (err: Error) => err.name);
+  return { clock, body, outcome };
+}
+
+for (const [pauseMs, want] of [[STALL_MS_MAX - 1000, "aaa"], [STALL_MS_MAX + 1000, "AbortError"]] as const) {
+  test(`a download whose last pause takes ${pauseMs} ms ends with ${want}`, async () => {
+    const { clock, body, outcome } = download();
+    for (const ms of [STALL_MS_MAX - 1000, STALL_MS_MAX - 1000, pauseMs]) {
+      body.enqueue(new TextEncoder().encode("a"));
+      await flushPromises();
+      clock.advance(ms);
+    }
+    if (body.desiredSize !== null) body.close(); // null after an error
+    assert.equal(await outcome, want);
+  });
+}
