@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { proxyWantsSignIn, setBaseURL } from "../src/engine/http.ts";
 import { fetchWhole, STALL_MS_MAX } from "../src/engine/timeout.ts";
 import { installBrowser } from "./fake-browser.ts";
 import { flushPromises, TestClock } from "./support.ts";
@@ -32,3 +33,16 @@ for (const [pauseMs, want] of [[STALL_MS_MAX - 1000, "aaa"], [STALL_MS_MAX + 100
     assert.equal(await outcome, want);
   });
 }
+
+test("only a proxy's refusal asks for a sign-in", async () => {
+  setBaseURL("http://placed.test/");
+  for (const [status, type, want] of [
+    [401, "text/html", true], [401, "application/json", true], [403, "text/html", true], [511, "text/html", true],
+    [401, "application/problem+json", false], [200, "application/json", false], [502, "text/html", false],
+  ] as const) {
+    globalThis.fetch = async () => new Response("", { status, headers: { "Content-Type": type } });
+    assert.equal(await proxyWantsSignIn(), want, `${status} ${type}`);
+  }
+  globalThis.fetch = () => Promise.reject(new TypeError("failed to fetch"));
+  assert.equal(await proxyWantsSignIn(), false);
+});

@@ -64,7 +64,10 @@ export class PollFixture {
     let nonce = 0;
     const ignore = () => {};
     this.session = new Session(
-      { ...deps, connect: (e) => this.connector.connect(e), fetchBoard: async () => this.model.body(), fetchMe: async () => this.me, nonce: () => ({ hi: 0, lo: ++nonce }) },
+      {
+        ...deps, connect: (e) => this.connector.connect(e), fetchBoard: async () => this.model.body(),
+        fetchMe: async () => this.me, proxyWantsSignIn: async () => false, nonce: () => ({ hi: 0, lo: ++nonce }),
+      },
       {
         subscription: ignore, settings: ignore, me: ignore, pending: ignore, alreadyRight: ignore, held: ignore, placedElsewhere: ignore,
         state: (s) => this.log.push(s.kind === "waiting" && s.busy ? "busy" : s.kind),

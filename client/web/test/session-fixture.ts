@@ -35,6 +35,7 @@ export class Fixture {
   holdDownloads = false; // if set, downloads wait until the test resolves them
   downloads: { fresh: boolean; body: BoardBody; resolve: (body: BoardBody) => void; fail: (err?: Error) => void }[] = [];
   readonly asked: { resolve: (me: Partial<Me>) => void; reject: () => void }[] = []; // requests for the user's status
+  readonly proxyChecks: ((wantsSignIn: boolean) => void)[] = []; // each answers one call of proxyWantsSignIn
   #events: ConnectionEvents | null = null;
   #nonce = 0;
 
@@ -62,6 +63,7 @@ export class Fixture {
             else resolve(fetch.body);
           }),
         fetchMe: () => new Promise((resolve, reject) => this.asked.push({ resolve, reject })),
+        proxyWantsSignIn: () => new Promise((resolve) => this.proxyChecks.push(resolve)),
         random: () => this.random,
         nonce: () => ({ hi: 0, lo: ++this.#nonce }),
       },

@@ -448,3 +448,23 @@ test("attempts that hang still begin at most 30 s apart", () => {
   for (let i = 0; i < 10; i++) f.clock.advance(30_000);
   assert.equal(f.connections - before, 10);
 });
+
+test("a proxy's wish for a sign-in shows after a failed reconnect, and ends with the next Hello", async () => {
+  const f = await liveFixture();
+  const fail = (code?: number) => {
+    f.close(code);
+    f.clock.advance(f.waitMs());
+  };
+  fail();
+  fail(1013);
+  assert.equal(f.proxyChecks.length, 0, "neither a single cut nor a busy node causes a request");
+  fail();
+  fail();
+  f.proxyChecks[0]!(true);
+  await flushPromises();
+  assert.equal(f.session.mustSignInAgain, true);
+  f.hello();
+  f.proxyChecks[1]!(true); // a late answer
+  await flushPromises();
+  assert.equal(f.session.mustSignInAgain, false);
+});

@@ -24,7 +24,7 @@ import type { AnyCanvas } from "./canvas.ts";
 import { browserClock } from "./clock.ts";
 import { connect, poll } from "./connection.ts";
 import { Connector } from "./connector.ts";
-import { fetchBoard, fetchMe, setBaseURL } from "./http.ts";
+import { fetchBoard, fetchMe, proxyWantsSignIn, setBaseURL } from "./http.ts";
 import { ChangeTracker } from "./mirror.ts";
 import { Painter } from "./painter.ts";
 import { Session } from "./session.ts";
@@ -67,6 +67,7 @@ export class Engine {
         connect: (events) => this.#connector.connect(events),
         fetchBoard,
         fetchMe,
+        proxyWantsSignIn,
         random: Math.random,
         nonce() {
           const [hi, lo] = crypto.getRandomValues(new Uint32Array(2));
@@ -242,6 +243,7 @@ export class Engine {
       leftMs: cooldown.known ? cooldown.leftMs() : null, serverMs: cooldown.serverMs,
       turns: turnCounter.turns, pending: pending.all, queue, undoLeftMs,
       outage: this.#session.outage,
+      mustSignInAgain: this.#session.mustSignInAgain,
       unloadedChunks: [...this.#changes.missing, ...incomplete],
     };
   }

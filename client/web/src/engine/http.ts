@@ -5,6 +5,9 @@ import type { Me } from "../protocol/api.gen.ts";
 import { decodeBoard, type BoardBody } from "../protocol/wire.ts";
 import { fetchWhole } from "./timeout.ts";
 
+/** Unauthorized, Forbidden, and the Network Authentication Required of a captive portal. */
+const SIGN_IN_STATUSES = [401, 403, 511];
+
 let base = typeof document === "undefined" ? "" : document.baseURI;
 
 /** Sets the page's base URL, which a worker cannot read itself. */
@@ -55,4 +58,14 @@ export async function fetchBoard(fresh: boolean): Promise<BoardBody> {
 /** Fetches the status of the signed-in user. */
 export async function fetchMe(): Promise<Partial<Me>> {
   return (await fetchWhole(url("me"), { cache: "no-store" })).json();
+}
+
+/**
+ * Reports whether a proxy in front of the node wants the player to sign in. Such a proxy redirects to its own page, or
+ * refuses without the node's JSON. A failed websocket reveals neither.
+ */
+export async function proxyWantsSignIn(): Promise<boolean> {
+  const r = await fetchWhole(url("config"), { ...REVALIDATE, redirect: "manual" }).catch(() => null);
+  if (r === null || r.headers.get("Content-Type")?.includes("problem+json")) return false;
+  return r.type === "opaqueredirect" || SIGN_IN_STATUSES.includes(r.status);
 }

@@ -73,6 +73,8 @@ export interface SessionDeps {
    * Fetches the user's status. It rejects after a network error. After a refusal, the result has none of Me's fields.
    */
   fetchMe(): Promise<Partial<Me>>;
+  /** Finds out whether a proxy in front of the node wants the player to sign in. It never rejects. */
+  proxyWantsSignIn(): Promise<boolean>;
   /** Uniform in [0, 1). */
   random(): number;
   /** 64 random bits. */

@@ -54,6 +54,8 @@ export class Session {
   #user = "";
   /** How often the node has announced a new name or role. */
   announcedChanges = 0;
+  /** Whether connections fail because a proxy wants the player to sign in. The session keeps trying. */
+  mustSignInAgain = false;
   #renameExpected = false; // if the next Hello has another name, the same player has been renamed
   #bannedUntilMs = 0;
   #visibleChunks = NO_CHUNKS; // the chunks to subscribe to if the board is too large to send whole
@@ -270,6 +272,16 @@ export class Session {
     const waiting = { kind: "waiting", untilMs: clock.now() + ms, busy: code === CLOSE_TRY_LATER } as const;
     this.#setState(code === CLOSE_SIGNED_OUT ? { ...waiting, signedOut: true } : waiting);
     this.#timers.after("reconnect", ms, () => this.connect());
+    if (this.#attempts > 1 && !this.#hasHello && !waiting.busy) void this.#checkProxy();
+  }
+
+  async #checkProxy(): Promise<void> {
+    const helloMs = this.#helloMs;
+    const wanted = await this.#deps.proxyWantsSignIn();
+    const isOutdated = helloMs !== this.#helloMs;
+    if (isOutdated || wanted === this.mustSignInAgain) return;
+    this.mustSignInAgain = wanted;
+    this.#events.state(this.#state);
   }
 
   // ---- receiving ----
@@ -326,6 +338,7 @@ export class Session {
       this.#sync = sync;
     }
     this.#hasHello = true;
+    this.mustSignInAgain = false;
     this.#helloMs = this.#lastMessageMs;
     this.#heartbeatMs = clamp(m.heartbeatMs, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);
     this.#checkTimeout();

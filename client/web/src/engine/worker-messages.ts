@@ -82,6 +82,7 @@ export interface Status {
   readonly hasBoard: boolean;
   readonly polling: boolean;
   readonly outage: boolean;
+  readonly mustSignInAgain: boolean;
   readonly divergences: number;
   readonly announcedChanges: number; // of the user's name or role
   readonly leftMs: number | null; // of the cooldown; null: not known

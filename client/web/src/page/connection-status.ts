@@ -42,15 +42,17 @@ export class ConnectionStatus {
     if (state.kind === "live" || state.kind === "catchingUp") this.#lostAtMs = undefined;
     else if (hasBoard) this.#lostAtMs ??= serverNow();
     if (inHistory && isConnected(state)) {
-      ui.setStatus("past", t("status.past"), false);
+      ui.setStatus("past", t("status.past"));
     } else if (showsOutage(session)) {
-      ui.setStatus("outage", t("status.outage"), false);
+      ui.setStatus("outage", t("status.outage"));
+    } else if (session.mustSignInAgain) {
+      ui.setStatus("waiting", t("status.signIn"), "reload"); // the proxy answers the reload with its own page
     } else {
       const boardAtMs = hasBoard ? this.#lostAtMs : savedAtMs;
       const boardTime = boardAtMs === undefined ? "" : momentWords(boardAtMs, serverNow());
       const words = stateWords(state, browserClock.now(), boardTime, navigator.onLine);
       const silent = state.kind === "live" && state.silent;
-      ui.setStatus(silent ? "waiting" : state.kind, words, state.kind === "waiting");
+      ui.setStatus(silent ? "waiting" : state.kind, words, state.kind === "waiting" ? "retry" : undefined);
     }
     this.#setConnected(isConnected(state) && state.kind !== "loading");
   }

@@ -39,12 +39,13 @@ export class UI {
   readonly #toasts = element("toasts", HTMLElement);
   readonly #spoken = element("spoken", HTMLElement);
   #position: { at: Point | null; zoom: number } | null = null; // not shown yet
+  #reloads = false; // the button beside the status reloads the page
   #coordsTimer = 0;
   #actedSinceToast = false;
 
   constructor(events: UIEvents) {
     for (const type of ["pointerdown", "keydown"]) window.addEventListener(type, () => (this.#actedSinceToast = true), true);
-    this.#retry.addEventListener("click", () => events.retry());
+    this.#retry.addEventListener("click", () => (this.#reloads ? location.reload() : events.retry()));
     element("zoom-in", HTMLButtonElement).addEventListener("click", () => events.zoom("in"));
     element("zoom-out", HTMLButtonElement).addEventListener("click", () => events.zoom("out"));
     element("zoom-fit", HTMLButtonElement).addEventListener("click", () => events.zoom("fit"));
@@ -53,11 +54,13 @@ export class UI {
     });
   }
 
-  /** Shows the connection's state. kind sets the dot's colour, and retry shows the Retry button. */
-  setStatus(kind: string, words: string, retry: boolean): void {
+  /** Shows the connection's state. kind sets the dot's colour, and button offers a remedy. */
+  setStatus(kind: string, words: string, button?: "retry" | "reload"): void {
     this.#status.dataset["state"] = kind;
     setText(this.#statusText, words);
-    this.#retry.hidden = !retry;
+    this.#retry.hidden = button === undefined;
+    this.#reloads = button === "reload";
+    setText(this.#retry, this.#reloads ? t("status.reload") : t("status.retry"));
   }
 
   setOnline(people: number): void {

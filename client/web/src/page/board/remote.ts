@@ -66,7 +66,7 @@ export class RemoteSession {
   #status: Status = {
     state: { kind: "connecting" }, settings: null, epoch: null, user: "", bannedUntilMs: 0,
     hasBoard: false, polling: false, outage: false, divergences: 0, announcedChanges: 0, leftMs: null, serverMs: null,
-    turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [],
+    turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [], mustSignInAgain: false,
   };
 
   constructor(clock: Clock, send: (c: Call) => void) {
@@ -113,6 +113,11 @@ export class RemoteSession {
   /** Whether an outage of the server's store interrupts painting. */
   get outage(): boolean {
     return this.#status.outage;
+  }
+
+  /** Whether connections fail because a proxy wants the player to sign in. */
+  get mustSignInAgain(): boolean {
+    return this.#status.mustSignInAgain;
   }
 
   /** How often the node's periodic heartbeat message showed that the engine's board differed from the node's. */
