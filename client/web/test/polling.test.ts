@@ -121,13 +121,40 @@ test("two nodes that cut their seconds at different moments cause no repairs", a
   assert.deepEqual([f.count("board"), f.count("chunk")], [1, 0]);
 });
 
-test("the rotating sequences reveal a last change that no second has", async () => {
+for (const downMs of [1500, 10_000]) {
+  test(`after a restart of ${downMs} ms, the page is not live without a last change that no second has`, async () => {
+    const f = await fixture().start();
+    await f.run(3000);
+    f.model.place(chunkID(3, 2), 1, 2);
+    await f.restart(downMs);
+    await f.until(() => f.session.state.kind !== "live", 3000);
+    await f.until(() => f.session.state.kind === "live");
+    assert.ok(f.converged);
+    await f.run(20_000);
+    assert.deepEqual([f.count("board"), f.count("chunk")], [2, 0]);
+  });
+}
+
+test("after a reconnect, the page is live only with the seconds that it has missed, and fetches no image", async () => {
+  const f = await fixture({ tilesPerSecond: 10 }).start();
+  f.session.park();
+  await f.run(5000);
+  f.tilesPerSecond = 0;
+  await f.run(3000);
+  f.session.wake();
+  await f.until(() => f.session.state.kind === "live");
+  assert.ok(f.converged);
+  assert.deepEqual([f.count("board"), f.count("chunk")], [1, 0]);
+});
+
+test("the rotating sequences reveal a last change that neither a second nor a cache's image has", async () => {
   const f = await fixture().start();
   await f.run(3000);
+  f.imageAgeS = () => (f.count("chunk") === 0 ? 20 : 0);
   f.model.place(chunkID(3, 2), 1, 2);
   await f.restart(1500);
   await f.until(() => f.converged, 15_000);
-  assert.deepEqual([f.count("board"), f.count("chunk")], [1, 1]);
+  assert.deepEqual([f.count("board"), f.count("chunk")], [2, 1]);
 });
 
 test("a large board fetches the chunks in view, a few at a time", async () => {

@@ -29,7 +29,8 @@ const PAUSE_MS_MAX = 16_000;
 const PAUSE_MS_BASE = 1000;
 
 export class FeedSync implements Sync {
-  readonly subscribed = true; // the feed covers the whole board, so there is no subscription to wait for
+  /** The feed needs no subscription. But after a reconnect, this is false until the missed seconds are fetched. */
+  subscribed = true;
   readonly #deps: PollDeps;
   readonly #board: Board;
   readonly #host: SyncHost;
@@ -40,6 +41,7 @@ export class FeedSync implements Sync {
   #whole = false; // the scope is the whole board
   #newest = 0; // the newest second received; 0 if there is none
   #firstNeeded = 0; // the board needs this second and all later ones
+  #lastLost = 0; // the newest second that the board needed, and that the node did not have
   #handover = false; // the next second is the first after a websocket
   #currentRun: object | null = null; // a token for the running call of #catchUp, which ends when the token changes
   #attempts = 0; // calls of #catchUp in a row that have failed or left chunks to fetch
@@ -54,6 +56,7 @@ export class FeedSync implements Sync {
   start(hello: Hello, scope: ChunkRect, whole: boolean, live: boolean): void {
     this.#epoch = wordText(hello.epoch);
     this.#handover = live;
+    this.subscribed = live || this.#newest === 0;
     if (!whole) this.#board.loaded = true; // the overview stands in for chunks that are on their way
     this.#setScope(scope, whole);
   }
@@ -78,7 +81,7 @@ export class FeedSync implements Sync {
   reset(): void {
     this.#seconds.clear();
     this.#doubtful.clear();
-    this.#newest = 0;
+    this.#newest = this.#lastLost = 0;
   }
 
   receive(s: Second): void {
@@ -124,7 +127,10 @@ export class FeedSync implements Sync {
     try {
       while (this.#currentRun === run) {
         let fetched = await this.#fetchSeconds(run);
-        if (!fetched) fetched = await this.#fetchImages(run, tried);
+        if (!fetched) {
+          this.#confirm(run);
+          fetched = await this.#fetchImages(run, tried);
+        }
         if (!fetched) break;
         this.#reapply();
       }
@@ -143,6 +149,14 @@ export class FeedSync implements Sync {
     this.#pausedUntilMs = clock.now() + Math.max(retryMs, (backoffMs * (1 + random())) / 2);
   }
 
+  /** No second is missing, so the board knows which of its chunks are behind. */
+  #confirm(run: object): void {
+    if (this.subscribed || this.#currentRun !== run) return;
+    this.subscribed = true;
+    this.#host.subscription();
+    this.#host.changed();
+  }
+
   /** Fetches some of the missing seconds, newest first. Returns false if none is missing, or the run was stopped. */
   async #fetchSeconds(run: object): Promise<boolean> {
     const missing: number[] = [];
@@ -154,12 +168,22 @@ export class FeedSync implements Sync {
     if (this.#currentRun !== run) return false;
     answers.forEach((answer, i) => {
       // If the node lacks a second, as after a restart, it answers with the number of its `newest` second instead.
-      // It then lacks all earlier seconds too. The lost changes are still noticed, because each second also lists the
-      // sequence numbers of some chunks. That choice of chunks rotates through the board.
-      if ("newest" in answer) this.#firstNeeded = Math.max(this.#firstNeeded, missing[i]! + 1);
+      if ("newest" in answer) this.#onLost(missing[i]!);
       else this.#seconds.set(answer.second, answer);
     });
     return missing.length > 0;
+  }
+
+  /**
+   * Gives up on a second and all earlier ones. Their changes may be in any chunk, so all images are fetched again.
+   * That happens once for each loss, because a cache may answer with an image from before it. Such an image is still
+   * noticed: each second lists the sequence numbers of some chunks, and that choice rotates through the board.
+   */
+  #onLost(second: number): void {
+    this.#firstNeeded = Math.max(this.#firstNeeded, second + 1);
+    if (second <= this.#lastLost) return;
+    this.#lastLost = second;
+    this.#board.expectImages(this.#board.scope, /* all */ true);
   }
 
   #chunksToFetch(): number[] {
