@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_PREFS, undoDelayMs, loadPrefs } from "../src/page/base/prefs.ts";
+import { changePrefs, DEFAULT_PREFS, undoDelayMs, loadPrefs } from "../src/page/base/prefs.ts";
 import { mayRing } from "../src/features/settings/ready-alert.ts";
 
 test("stored preferences are loaded, and invalid ones get their defaults", () => {
@@ -31,4 +31,14 @@ test("by default, tiles are held only where a mistake costs a long wait", () => 
   assert.deepEqual([0, 9999, 10_000].map((cooldownMs) => undoDelayMs({ ...DEFAULT_PREFS, hasPlaced: true }, cooldownMs)), [0, 0, 3000]);
   assert.equal(undoDelayMs(DEFAULT_PREFS, 10_000), 0, "the first tile is sent at once");
   assert.equal(undoDelayMs({ ...DEFAULT_PREFS, holdS: 5 }, 0), 5000);
+});
+
+test("a tab stores only what it changes", () => {
+  let stored = "{}";
+  const storage = { getItem: () => stored, setItem: (_: string, value: string) => (stored = value) };
+  Object.defineProperty(globalThis, "localStorage", { configurable: true, value: storage });
+  const [first, second] = [loadPrefs(), loadPrefs()];
+  changePrefs(first, { language: "de" });
+  changePrefs(second, { hasPlaced: true });
+  assert.deepEqual(loadPrefs(), { ...DEFAULT_PREFS, language: "de", hasPlaced: true });
 });

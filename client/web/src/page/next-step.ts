@@ -6,7 +6,7 @@ import { isProtected, middleOf, shownArea, type Settings } from "../protocol/set
 import type { Account } from "./account.ts";
 import { element, isStaff, setText } from "./base/dom.ts";
 import { t } from "./base/i18n.ts";
-import { savePrefs, type Prefs } from "./base/prefs.ts";
+import { changePrefs, type Prefs } from "./base/prefs.ts";
 import { leftWords, type TimerWords } from "./base/words.ts";
 import { usesTouch } from "./board/input.ts";
 import { suggestedColour, suggestedTile } from "./board/suggestions.ts";
@@ -42,14 +42,13 @@ export class NextStep {
   /** Call this when a tile was accepted. */
   placed(): void {
     if (this.#prefs.hasPlaced) return;
-    this.#prefs.hasPlaced = true;
+    changePrefs(this.#prefs, { hasPlaced: true });
     this.#endHints();
   }
 
   /** Removes the hint from this browser for good. */
   #endHints(): void {
-    this.#prefs.hints = false;
-    savePrefs(this.#prefs);
+    changePrefs(this.#prefs, { hints: false });
     this.show();
   }
 

@@ -7,7 +7,7 @@ import { fetchPicture } from "./base/api.ts";
 import { asPainted } from "./base/colours.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
-import { savePrefs, type Prefs } from "./base/prefs.ts";
+import { changePrefs, followPrefs, type Prefs } from "./base/prefs.ts";
 import { isStream } from "./board/address.ts";
 import { Overview } from "./board/overview.ts";
 import { loadFeature, type Features, type MinimapView, type PageParts, type SettingsHost } from "./features.ts";
@@ -36,6 +36,11 @@ export class Preferences implements SettingsHost {
     this.#page = page;
     this.#relabel = relabel;
     this.#apply();
+    if (isStream(location.href)) return; // the room must not see what the host tries in another tab
+    followPrefs(prefs, () => {
+      this.#apply();
+      void loadChosenLanguage(prefs.language).then(relabel);
+    });
   }
 
   /** Takes the board's settings. */
@@ -73,7 +78,7 @@ export class Preferences implements SettingsHost {
   }
 
   async change(change: Partial<Prefs>): Promise<void> {
-    Object.assign(this.prefs, change);
+    changePrefs(this.prefs, change);
     this.#apply();
     if (change.language !== undefined) await loadChosenLanguage(change.language).then(this.#relabel);
     if (change.notify && !(await mayNotify())) await this.change({ notify: false });
@@ -127,7 +132,6 @@ export class Preferences implements SettingsHost {
   #apply(): void {
     const { stage, palette } = this.#page;
     const p = this.prefs;
-    savePrefs(p);
     this.#loadFeature();
     this.#applyHeat();
     stage.renderer.scene.grid = p.grid && !isStream(location.href);

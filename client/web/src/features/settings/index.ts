@@ -2,7 +2,7 @@
 
 import { addTexts, element, h, setText, t, translate } from "../../app.js";
 import { COLOUR_MODES, type ColourMode } from "../../page/base/colours.ts";
-import { HOLD_AUTOMATIC, HOLD_CHOICES } from "../../page/base/prefs.ts";
+import { HOLD_AUTOMATIC, HOLD_CHOICES, type Prefs } from "../../page/base/prefs.ts";
 import type { SettingsHost } from "../../page/features.ts";
 import { openSheet } from "../sheet/sheet.ts";
 import { readyAlert } from "./ready-alert.ts";
@@ -21,7 +21,7 @@ export function openSettings(host: SettingsHost): void {
   readyAlert(prefs); // it has to see the gesture that turns the sound on
   const note = h("p", { id: "settings-note", class: "error", role: "alert" });
   const switchOf = (id: string, name: Switch, key: string) => {
-    const input = h("input", { type: "checkbox", role: "switch", id, checked: prefs[name] });
+    const input = h("input", { type: "checkbox", role: "switch", id, name });
     input.addEventListener("change", async () => {
       const wanted = input.checked;
       await host.change({ [name]: wanted });
@@ -49,6 +49,20 @@ export function openSettings(host: SettingsHost): void {
   element("settings-title", HTMLElement).dataset["t"] = "menu.settings";
   element("settings-close", HTMLElement).dataset["tLabel"] = "tile.close";
   translate(dialog);
+  // Another tab may change a preference. The page's own listener comes first, and has updated prefs by then.
+  const update = () => showPrefs(dialog, prefs);
+  addEventListener("storage", update);
+  dialog.addEventListener("close", () => removeEventListener("storage", update));
+  update();
+}
+
+/** Sets each control of the dialog to the preference that it names. */
+function showPrefs(dialog: HTMLElement, prefs: Readonly<Prefs>): void {
+  for (const control of dialog.querySelectorAll<HTMLInputElement | HTMLSelectElement>("[name]")) {
+    const value = prefs[control.name as keyof Prefs];
+    if (control instanceof HTMLInputElement) control.checked = value === true;
+    else if (control.value !== String(value)) control.value = String(value);
+  }
 }
 
 /** The menu's globe marks this line for people who cannot read the current language. */
@@ -56,7 +70,7 @@ function languageLine(host: SettingsHost): HTMLElement {
   const options = Object.entries(texts).map(([code, table]) => h("option", { value: code, lang: code }, table["settings.ownName"]));
   const automatic = h("option", { value: "", "data-t": "settings.byBrowser" });
   const choose = (language: string) => host.change({ language });
-  const line = selectLine("language", "settings.language", [automatic, ...options], host.prefs.language, choose);
+  const line = selectLine("language", "language", "settings.language", [automatic, ...options], choose);
   line.firstElementChild!.prepend(document.querySelector("#menu .globe")!.cloneNode(true));
   return line;
 }
@@ -64,7 +78,7 @@ function languageLine(host: SettingsHost): HTMLElement {
 function coloursLine(host: SettingsHost): HTMLElement {
   const options = COLOUR_MODES.map((mode) => h("option", { value: mode, "data-t": `colours.${mode}` }));
   const choose = (mode: string) => host.change({ colours: mode as ColourMode });
-  return selectLine("colour-mode", "menu.colours", options, host.prefs.colours, choose);
+  return selectLine("colour-mode", "colours", "menu.colours", options, choose);
 }
 
 function holdLine(host: SettingsHost): HTMLElement {
@@ -73,15 +87,14 @@ function holdLine(host: SettingsHost): HTMLElement {
     return h("option", { value, "data-t": value === HOLD_AUTOMATIC ? "hold.automatic" : "hold.off" });
   });
   const choose = (seconds: string) => host.change({ holdS: Number(seconds) });
-  return selectLine("hold", "hold.label", options, String(host.prefs.holdS), choose);
+  return selectLine("hold", "holdS", "hold.label", options, choose);
 }
 
-/** Returns a select with its label. key names the label's text. */
+/** Returns a select for the preference `name`, with its label. key names the label's text. */
 function selectLine(
-  id: string, key: string, options: readonly Node[], value: string, choose: (value: string) => unknown,
+  id: string, name: keyof Prefs, key: string, options: readonly Node[], choose: (value: string) => unknown,
 ): HTMLElement {
-  const select = h("select", { id }, ...options);
-  select.value = value;
+  const select = h("select", { id, name }, ...options);
   select.addEventListener("change", () => choose(select.value));
   return h("div", { class: "line" }, h("label", { for: id }, h("span", { "data-t": key })), select);
 }

@@ -35,15 +35,28 @@ export const DEFAULT_PREFS: Readonly<Prefs> = {
 
 const KEY = "placed.prefs";
 
-export function loadPrefs(): Prefs {
-  const prefs = loadObject<Prefs>(KEY, DEFAULT_PREFS);
+/** Reads the preferences. Those that are not stored come from `defaults`. */
+export function loadPrefs(defaults = DEFAULT_PREFS): Prefs {
+  const prefs = loadObject<Prefs>(KEY, defaults);
   if (!COLOUR_MODES.includes(prefs.colours)) prefs.colours = "painted";
   if (!HOLD_CHOICES.includes(prefs.holdS)) prefs.holdS = HOLD_AUTOMATIC;
   return prefs;
 }
 
-export function savePrefs(prefs: Prefs): void {
-  saveObject(KEY, prefs);
+/** Changes some of this tab's preferences, and stores only those. Another tab may have changed the others. */
+export function changePrefs(prefs: Prefs, change: Partial<Prefs>): void {
+  Object.assign(prefs, change);
+  saveObject(KEY, { ...loadPrefs(), ...change });
+}
+
+/** Keeps `prefs` equal to what other tabs store, and calls `changed` after each update. */
+export function followPrefs(prefs: Prefs, changed: () => void): void {
+  const update = () => {
+    Object.assign(prefs, loadPrefs(prefs));
+    changed();
+  };
+  addEventListener("storage", (e) => e.key === KEY && update());
+  addEventListener("pageshow", (e) => e.persisted && update()); // the back/forward cache gets no storage events
 }
 
 /** Reads a flat object from the browser's storage. A field that is missing or has another type keeps its default. */
