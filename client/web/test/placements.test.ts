@@ -389,3 +389,38 @@ test("a tile that waits for its address is placed when the wait ends, or when th
   f.placements.recheck(SETTINGS);
   assert.equal(f.placements.cooldown.leftMs(), 60_000, "new settings do not end the player's own cooldown");
 });
+
+test("a tile whose turn another tab has used waits for the next turn", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.answer(f.last("place"), { verdict: "refused", code: Code.superseded, waitMs: 60_000, nextTurn: 2 });
+  assert.deepEqual([f.placements.queue, f.refused], [[{ x: 60, y: 60, colour: 4 }], []]);
+  for (let i = 0; i < 6; i++) {
+    assert.equal(f.count("place"), 1);
+    f.heartbeat();
+    f.clock.advance(10_000);
+  }
+  assert.deepEqual([f.last("place").x, f.last("place").turn], [60, 2]);
+});
+
+test("a superseded tile that may have been placed is reported, and not placed twice", async () => {
+  const f = await liveFixture();
+  f.placements.place(60, 60, 4);
+  f.placements.resend();
+  f.answer(f.last("place"), { verdict: "refused", code: Code.superseded, nextTurn: 3 });
+  assert.deepEqual([f.placements.queue, f.refused], [[], [Code.superseded]]);
+});
+
+test("the player learns of a queued tile that another user's connection drops", async () => {
+  const f = await liveFixture();
+  const connectAs = (user: string) => {
+    f.user = user;
+    f.session.connect();
+    f.hello();
+  };
+  connectAs("ben");
+  assert.deepEqual(f.refused, []);
+  f.placements.place(60, 60, 4, /* undoMs */ 3000);
+  connectAs("cy");
+  assert.deepEqual([f.placements.queue, f.refused], [[], [Code.turn]]);
+});

@@ -62,6 +62,14 @@ function refusalCode(settings: Settings, { x, y, colour }: ColouredTile): number
   return isProtected(settings, { x, y }) ? Code.protected : Code.ok;
 }
 
+/**
+ * Reports whether another tab or device has certainly used the turn of a superseded placement. If several turns have
+ * passed, an unanswered copy of the placement may have used that turn itself.
+ */
+function hasLostTurn({ turn, copies }: Pending, { nextTurn }: wire.Placed): boolean {
+  return nextTurn === turn + 1 || (nextTurn > turn && copies === 0);
+}
+
 export class Placements {
   readonly pending = new PendingPlacements();
   readonly cooldown: Cooldown;
@@ -97,13 +105,15 @@ export class Placements {
     this.drop();
   }
 
-  /** Drops the pending and armed placements when the user or the board changes. */
+  /** Drops the pending and armed placements when the user or the board changes. It reports armed ones. */
   drop(): void {
     if (this.pending.all.length === 0 && this.#queue.length === 0) return;
+    const hadArmed = this.#queue.length > 0;
     this.pending.clear();
     this.#queue = [];
     this.#scheduleArmed();
     this.#events.pending();
+    if (hadArmed) this.#events.refused(Code.turn); // "Your tile was not placed. Please try again."
   }
 
   /** Removes the pending placements that the engine's board now includes. */
@@ -385,13 +395,22 @@ export class Placements {
       return;
     }
     this.pending.remove(placement);
+    if (m.code === Code.superseded && hasLostTurn(placement, m)) {
+      this.#requeue(placement);
+      this.cooldown.set(m.waitMs);
+      return this.turnCounter.update(m.nextTurn, m.waitMs);
+    }
     if (m.code === Code.address) {
-      const { x, y, colour } = placement;
-      const isReplaced = this.queue.some((tile) => tile.x === x && tile.y === y);
-      if (!isReplaced) this.#queue.unshift({ tile: { x, y, colour }, undoUntilMs: 0 });
+      this.#requeue(placement);
       this.#waitForAddress(m.waitMs);
     }
     if (m.code === Code.banned || m.code === Code.signIn) this.#queue = []; // the armed tiles would be refused too
     this.#events.refused(m.code);
+  }
+
+  /** Puts a tile back at the head of the queue, unless the player has queued another colour for it. */
+  #requeue({ x, y, colour }: ColouredTile): void {
+    const isReplaced = this.queue.some((tile) => tile.x === x && tile.y === y);
+    if (!isReplaced) this.#queue.unshift({ tile: { x, y, colour }, undoUntilMs: 0 });
   }
 }

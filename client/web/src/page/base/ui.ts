@@ -126,7 +126,7 @@ export class UI {
     return true;
   }
 
-  /** Shows a sentence for a few seconds. It replaces those from before the player's last action. */
+  /** Shows a sentence until it has been visible for a few seconds. It replaces those from before the last action. */
   toast(text: string): void {
     if (this.#actedSinceToast) this.#toasts.replaceChildren();
     this.#actedSinceToast = false;
@@ -134,7 +134,9 @@ export class UI {
     while (this.#toasts.children.length >= TOASTS_MAX) this.#toasts.firstElementChild!.remove();
     const toast = h("p", { class: "toast" }, text);
     this.#toasts.append(toast);
-    setTimeout(() => toast.remove(), TOAST_MS);
+    const startTimer = () => setTimeout(() => toast.remove(), TOAST_MS);
+    if (document.hidden) document.addEventListener("visibilitychange", startTimer, { once: true });
+    else startTimer();
   }
 
   /** Removes a sentence from the toasts and from what screen readers find, if it is still there. */
