@@ -34,7 +34,7 @@ const PAUSE_RESET_MS = 3_600_000;
 const LAST_RELOAD_KEY = "placed.lastReload"; // in sessionStorage
 
 const UNSENT_KEY = "placed.unsent"; // in localStorage
-/** If the next page takes longer than this to start, it only offers the first queued tile. */
+/** If the next page takes longer than this to start, it only offers the queued tiles. */
 const REQUEUE_MS_MAX = 60_000;
 
 interface LastReload {

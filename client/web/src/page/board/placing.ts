@@ -495,6 +495,13 @@ export class Placing {
     this.select(tile, { forPlacing: true, withoutMouse: usesTouch() });
   }
 
+  /** Marks as many of these tiles as the queue has room for, if that is more than one. */
+  markAgain(tiles: readonly ColouredTile[]): void {
+    if (this.#marks.limit === 1) return;
+    this.#marks.set(tiles.slice(0, this.#marks.limit));
+    this.#marks.setSettings(this.#session.settings!);
+  }
+
   /** Shows the new state of the cooldown timer on the Place button. */
   setTimer(timer: TimerWords): void {
     this.#timerWords = timer;
