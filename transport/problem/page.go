@@ -1,6 +1,8 @@
 package problem
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"html/template"
 	"net/http"
 	"strconv"
@@ -12,6 +14,17 @@ import (
 // reloadSeconds is how long the page of a temporary problem waits before it asks again.
 // The problem may name a longer wait.
 const reloadSeconds = 10
+
+// reloadScript reloads a page whose address has a fragment. There, the Refresh header only jumps to the fragment.
+const reloadScript = `if (location.href.includes("#")) ` +
+	`setTimeout(() => location.reload(), 1000 * document.currentScript.dataset.seconds)`
+
+// pagePolicy is the Content-Security-Policy of the page. The only script that it allows is reloadScript.
+var pagePolicy = func() string {
+	sum := sha256.Sum256([]byte(reloadScript))
+	hash := base64.StdEncoding.EncodeToString(sum[:])
+	return "default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-" + hash + "'"
+}()
 
 // pageTexts is what the page of a problem says in one language.
 type pageTexts struct {
@@ -61,6 +74,7 @@ var pageTextsByLanguage = map[string]pageTexts{
 type pageData struct {
 	Language, Text  string
 	Home, HomeLabel string // no link if Home is ""
+	ReloadSeconds   int64  // 0 if the page does not reload
 	Problem         *Problem
 }
 
@@ -80,6 +94,9 @@ var pageTemplate = template.Must(template.New("").Parse(`<!doctype html>
 {{- end}}
 <p lang="en"><small>{{.Problem.Status}}: {{.Problem.Error}}</small></p>
 </main>
+{{- if .ReloadSeconds}}
+<script data-seconds="{{.ReloadSeconds}}">` + reloadScript + `</script>
+{{- end}}
 </html>
 `))
 
@@ -115,12 +132,13 @@ func (pw *Writer) writePage(w http.ResponseWriter, r *http.Request, p Problem) {
 		data.Text = texts.forbidden
 	case isTemporary && r.Method == http.MethodGet:
 		data.Text = texts.later
-		w.Header().Set("Refresh", strconv.FormatInt(max(reloadSeconds, p.RetryAfterMs/1000+1), 10))
+		data.ReloadSeconds = max(reloadSeconds, p.RetryAfterMs/1000+1)
+		w.Header().Set("Refresh", strconv.FormatInt(data.ReloadSeconds, 10))
 	}
 	if pw.Home != nil {
 		data.Home = pw.Home(r)
 	}
-	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
+	w.Header().Set("Content-Security-Policy", pagePolicy)
 	w.Header().Set("Referrer-Policy", "no-referrer")
 	pw.WriteHeader(w, r, &p, "text/html; charset=utf-8")
 	_ = pageTemplate.Execute(w, data) // the browser may have left

@@ -1,9 +1,12 @@
 package problem
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -71,5 +74,23 @@ func TestPageOfAProblem(t *testing.T) {
 		if w.Header().Get("Refresh") != c.refresh || w.Header().Get("Cache-Control") != "private, no-store" {
 			t.Errorf("%s: got the header %v", c.problem.Code, w.Header())
 		}
+	}
+}
+
+// Without the script, a link with a fragment, such as an invite, would wait for ever.
+func TestOnlyATemporaryProblemHasAScriptThatReloads(t *testing.T) {
+	browser := http.Header{"Accept": {acceptOfBrowsers}}
+	if page := answer(New(NotFound, ""), browser).Body.String(); strings.Contains(page, "<script") {
+		t.Errorf("a lasting problem has a script: %s", page)
+	}
+	w := answer(Refusal(board.CodeRate, 30_500), browser)
+	script := regexp.MustCompile(`<script data-seconds="31">(.*reload.*)</script>`).FindSubmatch(w.Body.Bytes())
+	if script == nil {
+		t.Fatalf("no script reloads after 31 s: %s", w.Body)
+	}
+	sum := sha256.Sum256(script[1])
+	source := "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+	if policy := w.Header().Get("Content-Security-Policy"); !strings.Contains(policy, source) {
+		t.Errorf("the policy %q does not allow %s", policy, source)
 	}
 }
