@@ -46,3 +46,15 @@ test("only a proxy's refusal asks for a sign-in", async () => {
   globalThis.fetch = () => Promise.reject(new TypeError("failed to fetch"));
   assert.equal(await proxyWantsSignIn(), false);
 });
+
+test("only a request after an unanswered one or a proxy's page skips the browser's cache", async () => {
+  const modes: (string | undefined)[] = [];
+  globalThis.fetch = async (_, init) => {
+    modes.push(init!.cache);
+    return new Response("", { headers: { "Content-Type": modes.length === 4 ? "text/html" : "application/json" } });
+  };
+  const address = new URL("http://placed.test/twice");
+  await Promise.all([fetchWhole(address), fetchWhole(address)]);
+  for (let i = 0; i < 3; i++) await fetchWhole(address);
+  assert.deepEqual(modes, [undefined, "no-store", undefined, undefined, "no-store"]);
+});

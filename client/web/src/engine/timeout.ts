@@ -1,7 +1,16 @@
-// Time limits for requests. This file has no state, so a feature may bundle its own copy.
+// Time limits for requests. A feature may bundle its own copy of this file.
 
 /** A request has stalled if nothing of its answer arrives for this long. */
 export const STALL_MS_MAX = 15_000;
+
+/**
+ * The addresses whose request is under way, has stalled, or got a proxy's page. They bypass the browser's cache, but
+ * not a shared one. The browser's cache may repeat that page. It also makes a second request wait for the first, and
+ * Firefox does so even after an abort.
+ */
+const unanswered = new Set<string>();
+/** At this size, `unanswered` starts anew. */
+const UNANSWERED_MAX = 100;
 
 /** Returns a signal that aborts after ms. Safari 15 lacks AbortSignal.timeout. */
 export function abortAfter(ms: number): AbortSignal {
@@ -15,11 +24,18 @@ export function abortAfter(ms: number): AbortSignal {
  * stalls. A slow download may take any time.
  */
 export async function fetchWhole(address: Request | URL, init?: RequestInit): Promise<Response> {
+  const key = address instanceof Request ? address.url : address.href;
+  const isRepeated = unanswered.has(key);
+  if (isRepeated) init = { headers: { "Cache-Control": "max-age=60" }, ...init, cache: "no-store" };
+  if (unanswered.size === UNANSWERED_MAX) unanswered.clear();
+  unanswered.add(key);
   const controller = new AbortController();
   const startTimer = () => setTimeout(() => controller.abort(), STALL_MS_MAX);
   let timer = startTimer();
+  let gotPage = false;
   try {
     const response = await fetch(address, { ...init, signal: controller.signal });
+    gotPage = response.ok && /html/.test(response.headers.get("Content-Type") ?? "");
     const body = response.clone().body?.getReader();
     do {
       clearTimeout(timer);
@@ -28,5 +44,6 @@ export async function fetchWhole(address: Request | URL, init?: RequestInit): Pr
     return response;
   } finally {
     clearTimeout(timer);
+    if (!isRepeated && !gotPage && !controller.signal.aborted) unanswered.delete(key);
   }
 }
