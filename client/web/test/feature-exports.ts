@@ -28,5 +28,6 @@ export type FeatureExports = Checked<{
   stream: typeof import("../src/features/stream/index.ts");
   templates: typeof import("../src/features/templates/index.ts");
   "tile-story": typeof import("../src/features/tile-story/index.ts");
+  unsent: typeof import("../src/features/unsent/index.ts");
   "user-history": typeof import("../src/features/user-history/index.ts");
 }>;

@@ -1,26 +1,18 @@
 // The tiles that wait to be sent (engine/placements.ts): the Cancel button, and what happens when the page closes.
 
-import type { ColouredTile } from "../engine/scene.ts";
-import { chunkOf } from "../protocol/grid.ts";
 import { element } from "./base/dom.ts";
-import { t } from "./base/i18n.ts";
 import { loadObject, saveObject } from "./base/prefs.ts";
 import { sameTile } from "./board/tiles.ts";
-import type { PageParts } from "./features.ts";
+import type { PageParts, UnsentTile } from "./features.ts";
 
 const KEY = "placed.unsent";
-
-/** A tile that was still waiting when its page closed. If it was `sent`, the node may have placed it. */
-interface Unsent extends ColouredTile {
-  readonly sent?: boolean;
-}
 
 /**
  * Returns the tiles that this user's pages have saved as they closed. The storage has the first tile, and the `rest`.
  * If a page has reloaded for another build, reload/other-build.ts has set requeueUntilMs, in Unix milliseconds.
  */
-function loadUnsent(user: string): { tiles: Unsent[]; requeueUntilMs: number } {
-  const empty = { user: "", x: 0, y: 0, colour: 0, sent: false, rest: [] as Unsent[], requeueUntilMs: 0 };
+function loadUnsent(user: string): { tiles: UnsentTile[]; requeueUntilMs: number } {
+  const empty = { user: "", x: 0, y: 0, colour: 0, sent: false, rest: [] as UnsentTile[], requeueUntilMs: 0 };
   const { user: owner, rest, requeueUntilMs, ...first } = loadObject(KEY, empty);
   return { tiles: user !== "" && user === owner ? [first, ...rest] : [], requeueUntilMs };
 }
@@ -77,35 +69,18 @@ export class ArmedTile {
    * them and returns true.
    */
   offerUnsent(keepView: boolean): boolean {
-    const { session, palette, placing, ui } = this.#page;
-    const { tiles: saved, requeueUntilMs } = loadUnsent(session.user);
-    const s = session.settings;
-    if (s === null || saved.length === 0) return false;
+    const { user, settings } = this.#page.session;
+    const { tiles, requeueUntilMs } = loadUnsent(user);
+    if (settings === null || tiles.length === 0) return false;
     if (Date.now() < requeueUntilMs) return false; // this tab or another will queue them again
-    saveObject(KEY, {});
-    const isPlaced = ({ x, y, colour, sent }: Unsent) =>
-      sent && session.knows(chunkOf(x, y)) && session.board.colourAt(x, y) === colour;
-    const tiles = saved.filter((tile) => !isPlaced(tile));
-    const first = tiles[0];
-    if (first === undefined) return false;
-    ui.toast(unsentWords(tiles));
-    if (keepView || first.x >= s.width || first.y >= s.height) return false;
-    if (palette.colour !== first.colour) palette.pick(first.colour);
-    placing.offer({ x: first.x, y: first.y });
-    if (tiles.length > 1) placing.markAgain(tiles.map(({ x, y, colour }) => ({ x, y, colour })));
-    return true;
+    const select = !keepView && tiles.every(({ x, y }) => x < settings.width && y < settings.height);
+    this.#page.loadFeature("unsent").then(({ offerTiles }) => {
+      const saved = loadUnsent(user).tiles; // another tab may have taken them
+      saveObject(KEY, {});
+      offerTiles(this.#page, saved, select);
+    }, () => {}); // the next connection tries again
+    return select;
   }
-}
-
-/** The message names at most this many tiles. */
-const NAMED_TILES_MAX = 5;
-
-function unsentWords(tiles: readonly Unsent[]): string {
-  const named = tiles.slice(0, NAMED_TILES_MAX).map(({ x, y }) => `(${x}, ${y})`);
-  const list = named.join(", ") + (tiles.length > named.length ? ", …" : "");
-  if (tiles.some(({ sent }) => sent)) return t("place.unconfirmed", { list });
-  if (tiles.length > 1) return t("place.unsentSeveral", { list });
-  return t("place.unsent", { x: String(tiles[0]!.x), y: String(tiles[0]!.y) });
 }
 
 /** Reports whether two clicks are one double tap or double click. A key's click has a `detail` of 0, and never counts. */

@@ -1,5 +1,6 @@
 // Features are the parts of the page that load on first use. Each is a folder in src/features, with index.ts, style.css and texts.json.
 
+import type { ColouredTile } from "../engine/scene.ts";
 import { loadFile } from "../engine/scripts.ts";
 import type { BoardView, Snapshot } from "../engine/snapshot.ts";
 import type { Point } from "../protocol/grid.ts";
@@ -69,6 +70,7 @@ export interface Features {
   stream: { startStream(page: PageParts): void };
   templates: { Templates: new (page: PageParts, settings: Settings) => TemplateTools };
   "tile-story": StoryFeature;
+  unsent: { offerTiles(page: PageParts, saved: readonly UnsentTile[], select: boolean): void };
   "user-history": { UserHistory: new (page: PageParts, goTo: (tile: Point) => void) => UserHistoryCard };
 }
 
@@ -159,6 +161,11 @@ export interface UserHistoryCard {
   open(user: string): void;
   /** Returns whether it was open. */
   close(): boolean;
+}
+
+/** A tile that was still waiting when its page closed. If it was `sent`, the node may have placed it. */
+export interface UnsentTile extends ColouredTile {
+  readonly sent?: boolean;
 }
 
 /** The board that the browser has saved. */
