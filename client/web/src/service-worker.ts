@@ -145,5 +145,3 @@ worker.addEventListener("notificationclick", (e) => {
   const focus = (pages: readonly WindowClient[]) => pages.find((p) => p.url.startsWith(scope))?.focus() ?? worker.clients.openWindow(scope);
   e.waitUntil(worker.clients.matchAll({ type: "window" }).then(focus));
 });
-
-export {};

@@ -11,6 +11,7 @@ const SCOPE = { col: 0, row: 0, cols: 2, rows: 1 };
 const STATUS: Status = {
   state: { kind: "live" }, settings: null, epoch: null, user: "ann", bannedUntilMs: 0, hasBoard: true, polling: false, outage: false, divergences: 0, announcedChanges: 0, leftMs: 6000, serverMs: 1_790_000_000_000,
   turns: { count: 0, next_ms: 0 }, pending: [], queue: [], undoLeftMs: 0, unloadedChunks: [],
+  mustSignInAgain: false,
 };
 
 function remote(): { session: RemoteSession; clock: TestClock; calls: Call[]; receive: (r: Partial<Report>) => void } {
