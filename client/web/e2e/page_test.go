@@ -30,7 +30,7 @@ func TestPageBasics(t *testing.T) {
 // TestPageInChromium checks the details of the page. The scripts say which.
 func TestPageInChromium(t *testing.T) {
 	t.Parallel()
-	runScripts(t, cooldown, "people", "cards", "browser-settings", "storm", "devices")
+	runScripts(t, cooldown, "people", "cards", "browser-settings", "storm", "devices", "tabs")
 }
 
 // TestInvitesInChromium runs invite.test.mjs against a server that requires invites.
@@ -120,6 +120,15 @@ func findChromium(t *testing.T) string {
 	}
 	return findProgram(t, "Chromium", "chromium", "chromium-browser", "google-chrome",
 		"/Applications/Google Chrome.app/Contents/MacOS/Google Chrome")
+}
+
+// findFirefox returns PLACED_FIREFOX, or else the path of an installed Firefox.
+func findFirefox(t *testing.T) string {
+	t.Helper()
+	if path := os.Getenv("PLACED_FIREFOX"); path != "" {
+		return path
+	}
+	return findProgram(t, "Firefox", "firefox-esr", "firefox")
 }
 
 // findProgram returns the path of the first of names that is installed.
