@@ -136,11 +136,12 @@ for (const downMs of [1500, 10_000]) {
 }
 
 test("after a reconnect, the page is live only with the seconds that it has missed, and fetches no image", async () => {
-  const f = await fixture({ tilesPerSecond: 10 }).start();
+  const f = await fixture().start();
   f.session.park();
-  await f.run(5000);
-  f.tilesPerSecond = 0;
-  await f.run(3000);
+  await f.run(2000);
+  f.model.place(chunkID(3, 2), 1, 2);
+  await f.run(4000);
+  f.latencyMs = () => 300;
   f.session.wake();
   await f.until(() => f.session.state.kind === "live");
   assert.ok(f.converged);
