@@ -55,13 +55,6 @@ func TestPageInFirefox(t *testing.T) {
 	runScript(t, startServer(t, cooldown), "firefox.test.mjs", t.ArtifactDir(), "PLACED_FIREFOX="+findFirefox(t))
 }
 
-func findFirefox(t *testing.T) string {
-	if firefox := os.Getenv("PLACED_FIREFOX"); firefox != "" {
-		return firefox
-	}
-	return findProgram(t, "Firefox", "firefox-esr", "firefox")
-}
-
 // TestLostAnswers runs lost-answers.test.mjs in both browsers, against servers that require invites.
 func TestLostAnswers(t *testing.T) {
 	t.Parallel()
