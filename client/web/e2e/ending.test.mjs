@@ -1,4 +1,4 @@
-// A player finishes a template, looks up her rank, sees the board close, and saves her card. A projector shows the ending too.
+// A player finishes a template, looks up her rank, sees the board close, and saves her souvenir. A projector shows the ending too.
 
 import assert from "node:assert/strict";
 import {
@@ -14,8 +14,8 @@ const SMALLEST = { viewport: { width: 320, height: 568 } };
 const HOUR_MS = 3_600_000;
 let page;
 
-/** Points of the card, as fractions of its size: the middle of the board, a blank tile, and the middle of the map. */
-const CARD = [[0.5, 0.445], [0.3, 0.3], [0.26, 0.815]];
+/** Points of the souvenir, as fractions of its size: the middle of the board, a blank tile, and the middle of the map. */
+const SOUVENIR = [[0.5, 0.445], [0.3, 0.3], [0.26, 0.815]];
 
 /**
  * Waits for the image with this description, and returns its colours at some points.
@@ -90,7 +90,7 @@ check("the last seconds count down without taking a press, and stop if the host 
   await closePages("watcher");
 });
 
-check("a closing brings the picture and the totals, and the card only on demand", async () => {
+check("a closing brings the picture and the totals, and the souvenir only on demand", async () => {
   const requests = [];
   page.on("request", (r) => r.url().includes("/api/") && requests.push(new URL(r.url()).pathname));
   await planClosing(SOON_MS);
@@ -108,10 +108,10 @@ check("a closing brings the picture and the totals, and the card only on demand"
   await middleOf("A time-lapse of the board");
   const [film] = await Promise.all([page.waitForEvent("download"), page.click("#ending-save")]);
   assert.match(film.suggestedFilename(), /\.gif$/);
-  await page.check("#ending-card");
-  assert.deepEqual(await coloursOf("Rank: #1. Still standing: 4. Tiles placed: 4", CARD), [RED, WHITE, RED]);
+  await page.check("#ending-souvenir");
+  assert.deepEqual(await coloursOf("Rank: #1. Still standing: 4. Tiles placed: 4", SOUVENIR), [RED, WHITE, RED]);
   const [download] = await Promise.all([page.waitForEvent("download"), page.click("#ending-save")]);
-  assert.equal(download.suggestedFilename(), "placed-card.png");
+  assert.equal(download.suggestedFilename(), "placed-souvenir.png");
 });
 
 check("a ban reaches the open ending", async () => {
@@ -132,8 +132,8 @@ check("a dismissed ending opens again, and works without rankings", async () => 
   await page.click("#ending-open");
   await settings({ rankings_off: true });
   await page.waitForSelector("#rankings-open[hidden]", { state: "attached" });
-  await page.check("#ending-card");
-  assert.deepEqual(await coloursOf("your tiles. Still standing: 4.", CARD), [RED, WHITE, RED]);
+  await page.check("#ending-souvenir");
+  assert.deepEqual(await coloursOf("your tiles. Still standing: 4.", SOUVENIR), [RED, WHITE, RED]);
   assert.ok(await page.isHidden("#ending-rankings"));
 });
 

@@ -258,8 +258,8 @@ check("the projector names the leading group once it is listed again, and so doe
   await waitExactText(editor, "#ending-groups strong", "Larks");
 });
 
-check("the follower's card names the group", async () => {
-  await follower.check("#ending-card");
+check("the follower's souvenir names the group", async () => {
+  await follower.check("#ending-souvenir");
   await follower.getByAltText("with Larks").waitFor();
 });
 

@@ -24,7 +24,7 @@ check("the host starts the next event", async () => {
   await tab(host, "event");
   await section(host, "Next event");
   await press(host, "Start the next event…");
-  await waitVisible(host, "The podium, the rankings and the players’ cards will be gone");
+  await waitVisible(host, "The podium, the rankings and the players’ souvenirs will be gone");
   await press(host, "Cancel");
   await section(host, "Rankings");
   await host.getByLabel("Show rankings").uncheck();

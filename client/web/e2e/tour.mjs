@@ -315,7 +315,7 @@ chapter("the ending", async () => {
   await planClosing(11_000);
   await page.waitForSelector("#last-seconds");
   await page.screenshot({ path: `${process.env.PLACED_ARTIFACTS}/last-seconds.png` }); // a stop could outlast them
-  for (const kind of ["picture", "film", "card"]) {
+  for (const kind of ["picture", "film", "souvenir"]) {
     await page.check(`#ending-${kind}`);
     await page.waitForSelector("#ending-save:enabled");
     await stop(page, `ending-${kind}`, "#ending");

@@ -192,7 +192,7 @@ test("a template is celebrated once, and only if the page saw it unfinished", ()
   assert.deepEqual([sees(3, 0), sees(3, 1), sees(3, 0)], [false, false, false], "copied from the board, and then repaired");
 });
 
-test("a card's map has the card's shape, stays on the board, and skips tiles if it is small", () => {
+test("a souvenir's map has the souvenir's shape, stays on the board, and skips tiles if it is small", () => {
   const [shape, board] = [{ width: 2, height: 1 }, { width: 100, height: 50 }];
   assert.deepEqual(spotAround({ x: 50, y: 25, side: 10 }, shape, board), { x: 40, y: 20, width: 20, height: 10 });
   assert.deepEqual(spotAround({ x: 99, y: 1, side: 10 }, shape, board), { x: 80, y: 0, width: 20, height: 10 });

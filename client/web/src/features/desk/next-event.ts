@@ -96,7 +96,7 @@ export function confirmNextEvent(desk: Desk, ends: number): void {
     desk.showNotice("good", t("desk.nextStarted"), atlasLink(fileOf(event)));
   };
   const { open_reports: n } = desk.server.summary;
-  const loses = desk.settings.rankings_off ? t("desk.endLosesCards") : t("desk.endLosesWinners");
+  const loses = desk.settings.rankings_off ? t("desk.endLosesSouvenirs") : t("desk.endLosesWinners");
   desk.openStep({
     title: question(t("desk.endEvent")),
     body: [

@@ -1,4 +1,4 @@
-// Shows the ending: the picture, the film or the player's card, beside the totals and the podium.
+// Shows the ending: the picture, the film or the player's souvenir, beside the totals and the podium.
 // The film also shows what was painted over, so it starts only when somebody chooses it.
 
 import { h, numberText, t, userWords } from "../../app.js";
@@ -34,15 +34,15 @@ export class Finale {
   readonly #rankings = h("button", { type: "button", id: "ending-rankings", click: () => this.#openRankings() }, t("menu.rankings"));
   readonly #atlas = h("a", { id: "ending-atlas", class: "primary" }, t("ending.atlas"));
   #kind: Kind = "picture";
-  #cardText = "";
+  #souvenirText = "";
   #shown = ""; // the outcome on screen, as JSON
 
   /** dismissed is called when the player closes the dialog. */
   constructor(page: PageParts, outcome: Outcome, pace: Pace, stream: boolean, dismissed: () => void) {
     this.#page = page;
     this.#stream = stream;
-    this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#cardText = text));
-    if (stream) this.#makers.delete("card");
+    this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#souvenirText = text));
+    if (stream) this.#makers.delete("souvenir");
     this.#root = stream ? this.#openOnProjector() : this.#openDialog(dismissed);
     this.#root.append(confetti(page.session.settings!.palette));
     this.update(outcome, true);
@@ -58,7 +58,7 @@ export class Finale {
     const winners = nameless ? [] : outcome.winners;
     const groups = nameless || settings.groupsOff ? [] : (outcome.groups ?? []);
     const shown = JSON.stringify([outcome.totals, winners, groups, title]);
-    const old = imagesAreOld ? [...this.#makers.keys()] : shown === this.#shown ? [] : (["card"] as Kind[]); // other counts, another rank
+    const old = imagesAreOld ? [...this.#makers.keys()] : shown === this.#shown ? [] : (["souvenir"] as Kind[]); // other counts, another rank
     for (const kind of old) this.#made.delete(kind);
     if (old.includes(this.#kind)) void this.#show(this.#kind, true);
     if (shown === this.#shown) return;
@@ -134,7 +134,7 @@ export class Finale {
       const blob = this.#made.get(kind) ?? (await this.#makers.get(kind)!(signal, progress));
       signal.throwIfAborted();
       this.#made.set(kind, blob);
-      this.#preview.image.alt = t(`ending.${kind}Alt`, { figures: this.#cardText });
+      this.#preview.image.alt = t(`ending.${kind}Alt`, { figures: this.#souvenirText });
       return blob;
     }, keep);
   }

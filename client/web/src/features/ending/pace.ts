@@ -1,10 +1,10 @@
 // Decides when a page with the ending sends its requests. All open pages see the same changes at the same moment, so each waits for
 // its own share of a time that grows with the crowd. Times are milliseconds on one clock. Uses no DOM.
 
-/** A crowd sends this many cacheable requests in a millisecond, and this many requests for films and cards. */
+/** A crowd sends this many cacheable requests in a millisecond, and this many requests for films and souvenirs. */
 const CHEAP_PER_MS = 10;
 const COSTLY_PER_MS = 2;
-/** Nobody waits longer for a film or a card. A larger crowd may get "busy" from the node, and retries. */
+/** Nobody waits longer for a film or a souvenir. A larger crowd may get "busy" from the node, and retries. */
 const COSTLY_WAIT_MS_MAX = 60_000;
 /** A board that has not changed for this long is at rest: the last tiles have arrived, or a rollback is done. */
 export const REST_MS = 3000;
@@ -39,7 +39,7 @@ export class Pace {
     return nowMs >= this.#recountMs;
   }
 
-  /** Returns how long a request for a film or a card has to wait. */
+  /** Returns how long a request for a film or a souvenir has to wait. */
   costlyWaitMs(nowMs: number): number {
     return Math.max(0, this.#changedMs + this.#costlyWaitMs - nowMs);
   }

@@ -1,4 +1,4 @@
-// Draws the card that a player shares: their name and group, the finished board, their rank, and a map on which their standing tiles shine.
+// Draws the souvenir that a player shares: their name and group, the finished board, their rank, and a map on which their standing tiles shine.
 
 import { h, numberText, t, userWords } from "../../app.js";
 import type { Scene, Size } from "../../engine/scene.ts";
@@ -34,8 +34,8 @@ interface Work {
   readonly group?: string | undefined; // its name
 }
 
-/** Returns the card as a PNG, and passes its numbers to describe, for screen readers. An error carries a message for the player. */
-export async function makeCard(session: RemoteSession, scene: Scene, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
+/** Returns the souvenir as a PNG, and passes its numbers to describe, for screen readers. An error carries a message for the player. */
+export async function makeSouvenir(session: RemoteSession, scene: Scene, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
   const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, signal));
   const group = work.group === undefined ? "" : t("ending.withGroup", { name: work.group });
   describe([...work.figures.map(([value, label]) => `${label}: ${value}`), group].filter(Boolean).join(". "));
