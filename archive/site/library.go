@@ -51,7 +51,8 @@ type Library struct {
 	warnings *filewarn.Warnings
 	records  sync.Map // the records that the node has read, by history.Event.EndJob
 
-	lastClosed atomic.Pointer[checkedEdition]
+	lastClosed   atomic.Pointer[checkedEdition]
+	lastSettings atomic.Pointer[closedSettings]
 
 	mu   sync.Mutex    // guards last
 	last [steps]*build // only one build of each step runs at a time

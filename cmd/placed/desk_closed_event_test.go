@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/placed-board/placed/board"
@@ -51,4 +52,24 @@ func TestTheClosedEventHasAnAtlas(t *testing.T) {
 	hal.endEvent(1)
 	hal.desk("POST", "/bans", `{"user":"ann"}`).want(200)
 	guest.wantArchive(1, `"placements":1,"painters":1`, []uint8{5, 0, 6, 6}, 5, 6)
+}
+
+// A host prepares the next event on one node. Pages on another must still draw the ending as the event closed.
+func TestTheClosedEventKeepsItsSettings(t *testing.T) {
+	t.Parallel()
+	nodes := startDeskNodes(t, 2)
+	hal, guest := nodes[0].staff("Hal", board.RoleHost), nodes[1].signedOut()
+	span := func() string {
+		return string(guest.send("GET", fmt.Sprintf("/api/v1/past/%016x", nodes[1].system.Reader.Epoch()), "").body)
+	}
+	hal.change(`"patch":{"title":"Spring"}`).want(200)
+	hal.resize(eventSide)
+	nodes[0].player("ann").paint(0, 0, 5)
+
+	hal.change(`"patch":{"frozen":true,"title":"Autumn","width":5,"height":50}`).want(200)
+	const want = `"closed":{"title":"Spring","area":{"x":0,"y":0,"width":20,"height":20},"colours":[16777215,`
+	eventually(t, "the closed event", func() bool { return strings.Contains(span(), want) })
+
+	hal.change(`"patch":{"frozen":true,"paused":true}`).want(200)
+	eventually(t, "a pause to be no closing", func() bool { return strings.HasSuffix(span(), `"event":1}`) })
 }

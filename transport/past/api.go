@@ -42,10 +42,12 @@ type Source interface {
 	) (settled bool, err error)
 }
 
-// Events knows the board's finished events.
+// Events knows the board's finished events, and the current one once it has closed.
 type Events interface {
 	// FinishedEvents returns the events before the current one, oldest first.
 	FinishedEvents(ctx context.Context) ([]board.FinishedEvent, error)
+	// ClosedSettings returns the settings that belong to the current event, or nil unless that has closed.
+	ClosedSettings(ctx context.Context) (*board.Settings, error)
 	// HiddenAt reports whether the board may show a hidden event at a time in Unix milliseconds.
 	HiddenAt(ctx context.Context, atMs int64) (bool, error)
 }

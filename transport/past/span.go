@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 
+	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/respond"
 	"github.com/placed-board/placed/transport/internal/slowcache"
@@ -19,6 +20,16 @@ type spanResponse struct {
 	// PreviousEvent is the number of the last finished event, so that pages can show its ending.
 	// It is left out once the current event has a placement, and if the finished one is hidden.
 	PreviousEvent int `json:"previous_event,omitempty"`
+	// Closed is left out unless the current event has placements, and has closed.
+	Closed *closedEvent `json:"closed,omitempty"`
+}
+
+// closedEvent is what pages need to draw an event's ending. The live settings may be those of the next event already.
+type closedEvent struct {
+	Title   string     `json:"title"`
+	LogoID  string     `json:"logo_id,omitempty"`
+	Area    board.Rect `json:"area"`    // of the final picture
+	Colours []uint32   `json:"colours"` // 0xRRGGBB, by board.Colour
 }
 
 // GetSpan answers GET /api/v1/past/{epoch} with the times of the first and the last placement.
@@ -46,6 +57,25 @@ func (a *API) computeSpan(ctx context.Context) (slowcache.Response, error) {
 	if !hasPlacements && previous > 0 && !finished[previous-1].Hidden {
 		span.PreviousEvent = previous
 	}
+	if hasPlacements {
+		span.Closed, err = a.readClosedEvent(ctx)
+		if err != nil {
+			return slowcache.Response{}, err
+		}
+	}
 	body, err := json.Marshal(span)
 	return slowcache.Response{Body: body}, err
+}
+
+// readClosedEvent describes the current event. It returns nil unless that has closed.
+func (a *API) readClosedEvent(ctx context.Context) (*closedEvent, error) {
+	settings, err := a.deps.Events.ClosedSettings(ctx)
+	if settings == nil || err != nil {
+		return nil, err
+	}
+	closed := &closedEvent{Title: settings.Title, LogoID: settings.LogoID, Area: settings.Shown()}
+	for _, entry := range settings.Palette {
+		closed.Colours = append(closed.Colours, entry.RGB)
+	}
+	return closed, nil
 }
