@@ -3,6 +3,7 @@ package transport
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -38,6 +39,31 @@ func TestNextEventOpensAfterItsClear(t *testing.T) {
 	wantProblem(t, "ending another event meanwhile", h.admin("POST", "/admin/v1/next-event", `{"ends":2}`), 409, problem.Refused)
 	done.Store(true)
 	wantStatus(t, "opening afterwards", h.admin("PUT", "/admin/v1/settings", open), 200)
+}
+
+// A second start would publish a blank atlas, and take the ending of the real event away from its guests.
+func TestOnlyAnOpenedEventCanEnd(t *testing.T) {
+	var done atomic.Bool
+	done.Store(true)
+	h := startReal(t, nil, func(c *app.Config) { c.Operator = slowJobs{c.Operator.(operations), &done} })
+	next := func(ends int) string { return fmt.Sprintf(`{"ends":%d}`, ends) }
+	setFrozen := func(frozen bool) {
+		change := fmt.Sprintf(`{"base":%d,"patch":{"frozen":%t}}`, h.settings().Version, frozen)
+		wantStatus(t, "opening or closing", h.admin("PUT", "/admin/v1/settings", change), 200)
+	}
+	startedMs := time.Now().UnixMilli()
+	eventually(t, "a later millisecond", func() bool { return time.Now().UnixMilli() > startedMs })
+	wantStatus(t, "the first start", h.admin("POST", "/admin/v1/next-event", next(1)), 202)
+	again := h.admin("POST", "/admin/v1/next-event", next(2))
+	wantProblem(t, "a second start", again, 409, problem.Refused)
+	wantContain(t, string(again.body), "event 2 has not opened yet")
+
+	setFrozen(false)
+	setFrozen(true)
+	eventually(t, "the clear to end", func() bool {
+		return !strings.Contains(string(h.admin("GET", "/admin/v1/jobs", "").body), `"done":false`)
+	})
+	wantStatus(t, "ending an event that has opened", h.admin("POST", "/admin/v1/next-event", next(2)), 202)
 }
 
 func TestPreviewsReachIntoFinishedEvents(t *testing.T) {

@@ -205,6 +205,7 @@ func TestRestoreKeepsAnEventHidden(t *testing.T) {
 	s.mustCtl("event", "next", "--yes", "--wait")
 	s.mustCtl("event", "rename", "1", "Spring")
 	s.mustCtl("event", "hide", "1")
+	s.settings("set", "--no-frozen")
 	s.mustCtl("event", "next", "--yes", "--wait")
 	s.mustCtl("event", "hide", "2")
 	s.settings("set", "--protect-add", "0,0,2,2")

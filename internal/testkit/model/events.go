@@ -34,9 +34,17 @@ func (h *history) currentStart() int64 { return max(h.created, h.eventStart(fore
 
 func (g *game) nextEvent() {
 	g.tell("start the next event")
-	g.startJob(func(why string) (board.Job, error) { return g.admin.NextEvent(g.ctx, len(g.finished)+1, why) })
+	start := func(why string) (board.Job, error) { return g.admin.NextEvent(g.ctx, len(g.finished)+1, why) }
+	if g.awaitsOpening() {
+		send(g, false, func() (board.Job, error) { return start("") })
+		return
+	}
+	g.startJob(start)
 	g.endEvent()
 }
+
+// awaitsOpening reports whether an event has finished, and the board has not opened since.
+func (m *model) awaitsOpening() bool { return len(m.finished) > 0 && !m.hasOpened() }
 
 // endEvent ends the current event of the model.
 func (g *game) endEvent() {

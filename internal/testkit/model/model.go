@@ -240,11 +240,13 @@ func (m *model) closing() int64 {
 	return at
 }
 
-// resultIsFinal reports whether the current event has opened, and is closed now.
-func (m *model) resultIsFinal() bool {
-	opened := func(s settings) bool { return !s.closed && s.at >= m.eventStart(forever) }
-	return m.current().staysClosed() && slices.ContainsFunc(m.settings, opened)
+// hasOpened reports whether the board has been open during the current event.
+func (m *model) hasOpened() bool {
+	return slices.ContainsFunc(m.settings, func(s settings) bool { return !s.closed && s.at >= m.eventStart(forever) })
 }
+
+// resultIsFinal reports whether the current event has opened, and is closed now.
+func (m *model) resultIsFinal() bool { return m.hasOpened() && m.current().staysClosed() }
 
 // record returns the title and the size of a finished event. What a host sets after the closing is for the next event.
 func (m *model) record(e event) (title string, size board.Rect) {

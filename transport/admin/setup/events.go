@@ -82,7 +82,7 @@ func (h *Events) postNextEvent(w http.ResponseWriter, r *http.Request) error {
 	if err := staff.ReadChange(w, r, &body); err != nil {
 		return err
 	}
-	job, err := h.Moderation.EndEvent(r.Context(), body.Ends, body.By, body.Why)
+	job, err := h.Moderation.StartNextEvent(r.Context(), body.Ends, body.By, body.Why)
 	if errors.Is(err, board.ErrConflict) {
 		return outdatedSettings(r.Context(), h.Board, h.Names)
 	}
