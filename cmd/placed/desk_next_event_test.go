@@ -82,6 +82,8 @@ func TestNextEvent(t *testing.T) {
 	nodes[0].signedOut().send("GET", fmt.Sprintf("/api/v1/past/%016x", nodes[0].system.Reader.Epoch()), "").want(200, `"first_ms":0`, `"previous_event":1`)
 	guest.send("GET", "/api/v1/users/ann/history", "").want(200, `"items":[]`)
 	hal.desk("GET", "/painters?rect=0,0,20,20", "").want(200, `"people":[]`)
+	inFirstEvent := fmt.Sprintf("/painters?rect=0,0,20,20&until=%d", end.AtMs-1) // counts the tiles of its final picture
+	hal.desk("GET", inFirstEvent, "").want(200, `"user":"ann","tiles":1,`, `"user":"troll","tiles":0,`)
 	troll.send("GET", "/api/v1/me", "").want(200, fmt.Sprint(board.BannedForever))
 
 	eventually(t, "a later millisecond", func() bool { return time.Now().UnixMilli() > end.AtMs+1 })

@@ -19,6 +19,7 @@ import (
 
 // List returns everybody who has painted in a query's rectangle, period and colour. It ignores the rest of query.
 // Those with the most visible tiles come first. It does not fill in their bans, networks or roles.
+// If the period ends in a finished event, a tile is visible if that event's final picture shows it.
 // jobs must be all jobs of the board, because a tile that a rollback has restored belongs to its original painter.
 //
 // Cost: it reads the journals of the rectangle's blocks once, from an hour before the period.
@@ -31,13 +32,15 @@ func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.
 	untilMs := cmp.Or(query.UntilMs, history.Never)
 	// The period is limited to one event, like the period of a rollback of everybody's placements.
 	sinceMs := max(query.SinceMs, store.EventStartMs(jobs, untilMs))
+	endMs := eventEndMs(jobs, untilMs)
 	t := tally{
 		rule:     history.NewRuleWithin(jobs, query.Rect),
 		rect:     query.Rect,
 		colour:   query.Colour,
 		sinceMs:  sinceMs,
 		untilMs:  untilMs,
-		asOfMs:   history.Never,
+		endMs:    endMs,
+		asOfMs:   endMs - 1,
 		painters: map[board.UserID]*board.Painter{},
 	}
 	if query.AsOfUntil {
@@ -52,6 +55,16 @@ func List(ctx context.Context, st history.Reader, jobs []store.Job, query board.
 		}
 	}
 	return t.result(), nil
+}
+
+// eventEndMs returns the end of the event that was under way at a time, or history.Never for the current event.
+func eventEndMs(jobs []store.Job, atMs int64) int64 {
+	for i := range jobs {
+		if job := &jobs[i]; job.EndsEvent != 0 && job.AtMs > atMs {
+			return job.AtMs
+		}
+	}
+	return history.Never
 }
 
 // tileOwners has the painter of each tile of a block that shows a selected placement. The other tiles have nil.
@@ -69,6 +82,7 @@ type tally struct {
 	colour   *board.Colour // nil for all colours
 	sinceMs  int64
 	untilMs  int64
+	endMs    int64 // of the period's event. The clear that ends it takes no tile from its painter
 	asOfMs   int64 // later placements are ignored
 	painters map[board.UserID]*board.Painter
 }
@@ -122,7 +136,7 @@ func (t *tally) add(p *board.Placement, owners *tileOwners) {
 	switch {
 	case !public: // the tile keeps its owner
 		painter.RolledBack++
-	case t.rule.Cleared(at, p.AtMs):
+	case t.rule.NextClearMs(at, p.AtMs) < t.endMs:
 		owners.set(at, nil)
 	default:
 		owners.set(at, painter)
