@@ -104,9 +104,12 @@ func (g *game) getPNG(path string) *image.Paletted {
 	return must(png.Decode(bytes.NewReader(g.get(path)))).(*image.Paletted)
 }
 
-// checkFilm checks that an event's film has the colours of its picture, and none that only hidden writes have.
+// checkFilm checks that an event's film has the shape and the colours of its picture, and none that only hidden writes have.
 func (g *game) checkFilm(path string, e event, picture *image.Paletted) {
 	frames := must(gif.DecodeAll(bytes.NewReader(g.get(path + "film.gif")))).Image
+	film, still := frames[0].Rect, picture.Rect
+	sameShape := film.Dx()*still.Dy() == film.Dy()*still.Dx()
+	check(equal("whether the film of "+path+" has the picture's shape", sameShape, true))
 	public := filter(g.eventWrites(e.end-1), g.opened)
 	for colour := board.Colour(1); colour < colours; colour++ {
 		has := func(frame *image.Paletted) bool { return bytes.IndexByte(frame.Pix, byte(colour)) >= 0 }

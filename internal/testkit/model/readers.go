@@ -40,6 +40,7 @@ var readers = []reader{
 	{"directory", (*game).readDirectory},
 	{"finished events", (*game).readFinishedEvents},
 	{"atlases", (*game).readAtlases},
+	{"ending", (*game).readEnding},
 	{"reports", (*game).readReports},
 	{"painters", (*game).readPainters},
 	{"parties", (*game).readParties},

@@ -21,7 +21,8 @@ var scenes = []string{
 	"place, next event, resize, roll back one placement, look, undo, look, roll back",
 
 	// After the closing, only moderation changes an event.
-	"place, set the title, close or open, set the title, resize, next event, look, correct an event",
+	"place, set the title, close or open, set the title, resize, look, plan and wait, look, " +
+		"next event, look, next event, set the title, resize, look, correct an event",
 	"found a group, join, place, close or open, follow a group, rename a group",
 	"stamp, place, join, place, next event, undo, place, remove, look, undo a removal",
 	"set the open area, place, stamp, next event, place, roll back an area",
