@@ -100,7 +100,7 @@ check("a closing brings the picture and the totals, and the souvenir only on dem
   assert.equal(await page.locator(".confetti").count(), 0, "the player prefers reduced motion");
   await page.waitForSelector('#ending-atlas[href$="/archive/1/"]');
   const paths = new Set(requests.map((path) => path.replace(/[0-9a-f]{16}$/, "EPOCH")));
-  assert.deepEqual([...paths], ["/api/v1/rankings", "/api/v1/past/EPOCH"], "caches can serve all that a crowd sends");
+  assert.deepEqual([...paths], ["/api/v1/past/EPOCH", "/api/v1/rankings"], "caches can serve all that a crowd sends");
   assert.equal(await page.locator("#last-seconds").count(), 0);
   assert.ok(await page.isVisible("#ending-podium"), "even the smallest phone has the podium");
   await checkPanel(page, "#ending");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Snapshot } from "../src/engine/snapshot.ts";
 import { FinishWatcher } from "../src/features/celebration/finish.ts";
+import { eventOf, isOnBoard, looksSame } from "../src/features/ending/closed-event.ts";
 import { LastSeconds } from "../src/features/ending/last-seconds.ts";
 import { findOutcome, survey, type Sources } from "../src/features/ending/outcome.ts";
 import { Pace, RECOUNT_MS, REST_MS, SETTLE_MS } from "../src/features/ending/pace.ts";
@@ -32,6 +33,19 @@ test("a closed board has ended, unless it is paused, loading or planned to open"
   const ended = (more: object) => hasEnded(parseSettings({ version: 1, width: 1, height: 1, palette: [{ rgb: 0 }], cooldown_ms: 0, frozen: true, ...more }));
   assert.ok(ended({}));
   for (const more of [{ frozen: false }, { paused: true }, { opens_ms: 5 }, { state: "loading" }]) assert.ok(!ended(more), JSON.stringify(more));
+});
+
+test("a page draws the ending from the live board only if that has all of the event's picture", () => {
+  const live = (more: object) => parseSettings({ version: 1, palette: [{ rgb: 0 }], cooldown_ms: 0, ...more });
+  const small = eventOf(live({ width: 40, height: 30 }));
+  assert.ok(isOnBoard(small, live({ width: 40, height: 30 })));
+  assert.ok(isOnBoard(small, live({ width: 80, height: 30 })), "the board has grown");
+  assert.ok(!isOnBoard(small, live({ width: 80, height: 29 })), "the board has shrunk");
+  const huge = eventOf(live({ width: 5000, height: 5000 }));
+  assert.ok(isOnBoard(huge, live({ width: 5000, height: 5000 })));
+  assert.ok(!isOnBoard(huge, live({ width: 6000, height: 5000 })), "the overview would be padded");
+  assert.ok(looksSame(small, { title: "", area: small.area, colours: [0] }), "the node omits an empty logo");
+  assert.ok(!looksSame(small, { ...small, title: "Autumn" }));
 });
 
 test("the rankings alone give the totals and the podium", async () => {

@@ -8,7 +8,8 @@ import { choices } from "../share/choices.ts";
 import { pause } from "../share/media.ts";
 import { Preview, type Maker } from "../share/preview.ts";
 import { openSheet } from "../sheet/sheet.ts";
-import { archiveURL, makersOf, type Kind } from "./images.ts";
+import type { ShownEvent } from "./closed-event.ts";
+import { archivedMakers, archiveURL, currentMakers, type Kind } from "./images.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Pace } from "./pace.ts";
 import { showWinners, turnPage } from "./podium.ts";
@@ -33,27 +34,34 @@ export class Finale {
     h("div", { id: "ending-groups" }, h("p", { id: "ending-groups-title" }, t("ending.groups")), this.#groups));
   readonly #rankings = h("button", { type: "button", id: "ending-rankings", click: () => this.#openRankings() }, t("menu.rankings"));
   readonly #atlas = h("a", { id: "ending-atlas", class: "primary" }, t("ending.atlas"));
+  #event: ShownEvent;
   #kind: Kind = "picture";
   #souvenirText = "";
   #shown = ""; // the outcome on screen, as JSON
 
   /** dismissed is called when the player closes the dialog. */
-  constructor(page: PageParts, outcome: Outcome, pace: Pace, stream: boolean, dismissed: () => void) {
+  constructor(page: PageParts, outcome: Outcome, event: ShownEvent, pace: Pace, stream: boolean, dismissed: () => void) {
     this.#page = page;
     this.#stream = stream;
-    this.#makers = makersOf(page, outcome.archived, pace, (text) => (this.#souvenirText = text));
+    this.#event = event;
+    this.#makers = outcome.archived > 0
+      ? archivedMakers(outcome.archived)
+      : currentMakers(page, () => this.#event, pace, (text) => (this.#souvenirText = text));
     if (stream) this.#makers.delete("souvenir");
     this.#root = stream ? this.#openOnProjector() : this.#openDialog(dismissed);
     this.#root.append(confetti(page.session.settings!.palette));
-    this.update(outcome, true);
+    this.update(outcome, event, true);
     if (stream) void this.#turnPages();
   }
 
-  update(outcome: Outcome, imagesAreOld: boolean): void {
+  update(outcome: Outcome, event: ShownEvent, imagesAreOld: boolean): void {
+    this.#event = event;
+    const atlas = outcome.archived || event.number;
+    if (atlas) this.#atlas.href = archiveURL(atlas).href;
     const settings = this.#page.session.settings!;
     // The host may have drawn the curtain because of the film, so it must not come back when the curtain opens.
     if (this.#stream && settings.curtain) this.#root.querySelector<HTMLElement>("#ending-picture")!.click();
-    const title = outcome.archived > 0 ? outcome.title : settings.title;
+    const title = outcome.archived > 0 ? outcome.title : event.title;
     const nameless = settings.rankingsOff || (this.#stream && settings.projectorNamesOff);
     const winners = nameless ? [] : outcome.winners;
     const groups = nameless || settings.groupsOff ? [] : (outcome.groups ?? []);
@@ -69,12 +77,6 @@ export class Finale {
     this.#podium.hidden = this.#rankings.hidden = winners.length === 0;
     showWinners(this.#podium, winners, (player) => userWords(player.display_name ?? player.user));
     showWinners(this.#groups, groups, (group) => group.name);
-  }
-
-  /** event is the number of the atlas: 0 if there is none, and undefined while that is unknown. */
-  linkAtlas(event: number | undefined): void {
-    this.#atlas.hidden = event === 0;
-    if (event) this.#atlas.href = archiveURL(event).href;
   }
 
   /** Takes the ending away. That does not count as dismissing it. */

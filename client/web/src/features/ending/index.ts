@@ -5,8 +5,10 @@ import { addTexts, element, h, translate } from "../../app.js";
 import { isStream } from "../../page/board/address.ts";
 import { loadObject, saveObject } from "../../page/base/prefs.ts";
 import type { PageParts } from "../../page/features.ts";
+import type { PastSpan } from "../../protocol/api.gen.ts";
 import { wordText } from "../../protocol/hash.ts";
 import { sentWhole } from "../../protocol/settings.ts";
+import { eventOf, isOnBoard, looksSame, type ShownEvent } from "./closed-event.ts";
 import { stopCountdown } from "./countdown.ts";
 import { Finale } from "./finale.ts";
 import { findOutcome, isBlank, survey, type Outcome } from "./outcome.ts";
@@ -32,7 +34,7 @@ export class Ending {
   readonly #timer = setInterval(() => void this.#tick(), TICK_MS);
   #outcome: Outcome | null = null;
   #finale: Finale | null = null;
-  #event: number | undefined; // its number, once the node has answered
+  #event: ShownEvent;
   #hash: number | null = null; // of the board, at the last tick
   #imagesAreOld = false;
   #asking = false;
@@ -41,6 +43,7 @@ export class Ending {
   /** people is the size of the crowd that saw the board close. */
   constructor(page: PageParts, people: number) {
     this.#page = page;
+    this.#event = eventOf(page.session.settings!);
     this.#sources = new NodeSources(page.session);
     this.#pace = new Pace(people, Math.random(), performance.now());
     element("frozen", HTMLElement).append(this.#button);
@@ -51,7 +54,7 @@ export class Ending {
   refresh(): void {
     this.#imagesAreOld = true;
     this.#pace.changed(performance.now());
-    this.#finale?.update(this.#outcome!, false);
+    this.#finale?.update(this.#outcome!, this.#event, false);
   }
 
   remove(): void {
@@ -79,14 +82,16 @@ export class Ending {
     this.#pace.asked(nowMs);
     if (due) this.#sources.forgetSpan();
     this.#asking = true;
-    const outcome = await findOutcome(this.#sources, whole && painted === 0).catch(() => undefined);
+    const span = await this.#sources.span().catch(() => null); // after a failure, the next recount retries
+    if (span !== null) this.#learnEvent(span);
+    const isCropped = span?.closed !== undefined && !isOnBoard(span.closed, settings);
+    const outcome = await findOutcome(this.#sources, whole && painted === 0 && !isCropped).catch(() => undefined);
     this.#asking = false;
     // A projector keeps asking, so that it notices a change of a huge board's overview.
     if (outcome === undefined || outcome?.complete === false || this.#stream) this.#pace.askAgain(performance.now());
     if (outcome === undefined || !this.#button.isConnected) return;
     this.#setOutcome(this.#orLastComplete(outcome), due && !whole && outcome?.archived === 0);
     stopCountdown();
-    if (outcome !== null && this.#event === undefined && !this.#stream) void this.#findAtlas();
   }
 
   /** Keeps the totals and the podium on screen while the node counts again. */
@@ -95,16 +100,11 @@ export class Ending {
     return outcome?.complete === false && before?.complete && before.archived === outcome.archived ? before : outcome;
   }
 
-  /** Learns the address of the atlas. The ending does not wait for that. The next recount retries. */
-  async #findAtlas(): Promise<void> {
-    const span = await this.#sources.span().catch(() => null);
-    if (span === null) return;
-    this.#event = span.event;
-    this.#linkAtlas();
-  }
-
-  #linkAtlas(): void {
-    this.#finale?.linkAtlas(this.#outcome?.archived || this.#event);
+  /** Takes what the node says of the event. An answer from a cache may not know of the closing yet. */
+  #learnEvent({ closed, event: number }: PastSpan): void {
+    const event = { ...(closed ?? this.#event), number };
+    this.#imagesAreOld ||= !looksSame(event, this.#event);
+    this.#event = event;
   }
 
   get #dismissed(): boolean {
@@ -128,7 +128,7 @@ export class Ending {
     this.#outcome = outcome;
     this.#button.hidden = outcome === null;
     document.documentElement.toggleAttribute("data-ended", outcome?.archived === 0); // the board shows the final picture
-    if (outcome !== null && outcome.archived === before?.archived) return this.#finale?.update(outcome, imagesAreOld);
+    if (outcome !== null && outcome.archived === before?.archived) return this.#finale?.update(outcome, this.#event, imagesAreOld);
     this.#finale?.remove();
     this.#finale = null;
     if (outcome !== null && (this.#stream || (!dismissed && this.#claimFirstShowing(outcome)))) this.#open();
@@ -144,7 +144,7 @@ export class Ending {
   }
 
   #open(): void {
-    this.#finale = new Finale(this.#page, this.#outcome!, this.#pace, this.#stream, () => (this.#finale = null));
-    this.#linkAtlas();
+    const dismissed = () => (this.#finale = null);
+    this.#finale = new Finale(this.#page, this.#outcome!, this.#event, this.#pace, this.#stream, dismissed);
   }
 }

@@ -1,18 +1,18 @@
 // Draws the souvenir that a player shares: their name and group, the finished board, their rank, and a map on which their standing tiles shine.
 
 import { h, numberText, t, userWords } from "../../app.js";
-import type { Scene, Size } from "../../engine/scene.ts";
+import type { Size } from "../../engine/scene.ts";
 import { css } from "../../page/base/colours.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
+import type { ClosedEvent } from "../../protocol/api.gen.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
-import { shownArea } from "../../protocol/settings.ts";
-import { loadLogo } from "../about/attachments.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { boardAddress } from "../share/caption.ts";
-import { drawSpot, pngOf, retrying } from "../share/media.ts";
+import { pngOf, retrying } from "../share/media.ts";
 import { spotAround, type Spot } from "../share/spot.ts";
+import { isOnBoard } from "./closed-event.ts";
 
 /** In pixels. Social networks show a picture of 4:5 without cropping it. */
 const WIDTH = 1080;
@@ -27,6 +27,16 @@ const DOT_MIN = 6;
 const SURROUNDINGS = 8;
 const [NIGHT, INK, SOFT, GOLD] = ["#12162b", "#ffffff", "#b8c1d9", "#ffcf33"];
 
+/** Draws a spot of the event's final picture into a box of a canvas. */
+export type DrawPicture = (ctx: CanvasRenderingContext2D, spot: Spot, box: Spot) => void;
+
+/** The event that a souvenir is of. */
+interface Subject {
+  readonly event: ClosedEvent;
+  readonly logo: HTMLImageElement | null;
+  readonly draw: DrawPicture;
+}
+
 interface Work {
   /** The numbers beside the map, each with its label. */
   readonly figures: readonly (readonly [value: string, label: string])[];
@@ -35,12 +45,13 @@ interface Work {
 }
 
 /** Returns the souvenir as a PNG, and passes its numbers to describe, for screen readers. An error carries a message for the player. */
-export async function makeSouvenir(session: RemoteSession, scene: Scene, signal: AbortSignal, describe: (text: string) => void): Promise<Blob> {
-  const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, signal));
+export async function makeSouvenir(
+  session: RemoteSession, subject: Subject, signal: AbortSignal, describe: (text: string) => void,
+): Promise<Blob> {
+  const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, subject.event, signal));
   const group = work.group === undefined ? "" : t("ending.withGroup", { name: work.group });
   describe([...work.figures.map(([value, label]) => `${label}: ${value}`), group].filter(Boolean).join(". "));
-  const settings = session.settings!;
-  const logo = await loadLogo(settings.logoId);
+  const { event, logo, draw } = subject;
   const ctx = h("canvas", { width: WIDTH, height: HEIGHT }).getContext("2d")!;
   const write = (text: string, column: Spot, y: number, px: number, colour: string) => {
     const setFont = (size: number) => (ctx.font = `${px > 50 ? 800 : 600} ${size}px system-ui, sans-serif`);
@@ -48,16 +59,16 @@ export async function makeSouvenir(session: RemoteSession, scene: Scene, signal:
     setFont(Math.max(px / 2, Math.min(px, (px * column.width) / ctx.measureText(text).width)));
     Object.assign(ctx, { fillStyle: colour, textAlign: "center" }).fillText(text, column.x + column.width / 2, y, column.width);
   };
-  drawBackdrop(ctx, settings.palette.map((e) => e.rgb));
+  drawBackdrop(ctx, event.colours);
   if (logo) drawLogo(ctx, logo);
   const indent = logo ? LOGO.width + 30 : 0;
   const heading = { ...PICTURE, x: PICTURE.x + indent, width: PICTURE.width - indent };
-  write(settings.title || "placed", heading, 95, 44, SOFT);
+  write(event.title || "placed", heading, 95, 44, SOFT);
   write(userWords(session.user), heading, 185, 84, INK);
   write(group, heading, 245, 40, GOLD);
-  drawFramed(ctx, session, scene, shownArea(settings), PICTURE);
+  drawFramed(ctx, draw, event.area, PICTURE);
   const hasMap = work.standing.length > 0;
-  if (hasMap) drawMap(ctx, session, scene, work.standing);
+  if (hasMap) drawMap(ctx, session, subject, work.standing);
   work.figures.forEach(([value, label], i) => {
     const middle = FIGURES.y + ((i + 0.5) * FIGURES.height) / work.figures.length;
     const half = { ...FIGURES, x: hasMap ? FIGURES.x : (WIDTH - FIGURES.width) / 2, width: FIGURES.width / 2 - 10 };
@@ -95,10 +106,10 @@ function centredIn(box: Spot, shape: Size): Spot {
 }
 
 /** Draws a spot of the board into the middle of a box, and returns the pixels that it covers. */
-function drawFramed(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, spot: Spot, box: Spot): Spot {
+function drawFramed(ctx: CanvasRenderingContext2D, draw: DrawPicture, spot: Spot, box: Spot): Spot {
   const drawn = centredIn(box, spot);
   Object.assign(ctx, { strokeStyle: SOFT, lineWidth: 8 }).strokeRect(drawn.x, drawn.y, drawn.width, drawn.height);
-  drawSpot(ctx, session.board, scene, spot, drawn, session.settings!.palette.map((e) => e.rgb));
+  draw(ctx, spot, drawn);
   return drawn;
 }
 
@@ -116,10 +127,11 @@ async function rankedWork(session: RemoteSession, signal: AbortSignal): Promise<
 }
 
 /** Counts as "My tiles" does. A plus marks a count that may be higher, because the history was not read or checked to its end. */
-async function workFromHistory(session: RemoteSession, signal: AbortSignal): Promise<Work> {
+async function workFromHistory(session: RemoteSession, { area }: ClosedEvent, signal: AbortSignal): Promise<Work> {
+  const size = { width: area.x + area.width, height: area.y + area.height };
   const loader = new Loader(session);
-  let tiles = await retrying(() => loader.load(), signal);
-  while (loader.hasMore) tiles = await retrying(() => loader.load(), signal);
+  let tiles = await retrying(() => loader.load(size), signal);
+  while (loader.hasMore) tiles = await retrying(() => loader.load(size), signal);
   if (tiles.length === 0) throw new Error(t("ending.noTiles"));
   const standing = tiles.filter((tile) => tile.state === "standing");
   const atLeast = (n: number, more: boolean) => numberText(n) + (more ? "+" : "");
@@ -128,11 +140,10 @@ async function workFromHistory(session: RemoteSession, signal: AbortSignal): Pro
 }
 
 /** Draws the part of the board around the tiles, dimmed, and the tiles on it. */
-function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: Scene, tiles: readonly Point[]): void {
-  const settings = session.settings!;
+function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, { event, draw }: Subject, tiles: readonly Point[]): void {
   const extent = extentOf(tiles);
-  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, shownArea(settings));
-  const { x: left, y: top, width, height } = drawFramed(ctx, session, scene, spot, MAP);
+  const spot = spotAround({ ...extent, side: extent.side + 2 * SURROUNDINGS }, MAP, event.area);
+  const { x: left, y: top, width, height } = drawFramed(ctx, draw, spot, MAP);
   ctx.fillStyle = `${NIGHT}80`;
   ctx.fillRect(left, top, width, height);
   const scale = width / spot.width;
@@ -144,8 +155,10 @@ function drawMap(ctx: CanvasRenderingContext2D, session: RemoteSession, scene: S
   ctx.save();
   Object.assign(ctx, { fillStyle: INK, shadowColor: GOLD, shadowBlur: 30 }).fill(outline);
   ctx.restore();
+  const onBoard = isOnBoard(event, session.settings!);
   for (const tile of tiles) {
-    ctx.fillStyle = session.knows(chunkOf(tile.x, tile.y)) ? css(settings.palette[session.board.colourAt(tile.x, tile.y)]?.rgb ?? 0) : GOLD;
+    const isKnown = onBoard && session.knows(chunkOf(tile.x, tile.y));
+    ctx.fillStyle = isKnown ? css(event.colours[session.board.colourAt(tile.x, tile.y)] ?? 0) : GOLD;
     ctx.fillRect(...square(tile, dot));
   }
 }

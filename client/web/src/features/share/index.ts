@@ -36,10 +36,11 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
     if (spot === null) throw new Error(t("share.tooFar"));
     const palette = renderer.settings!.palette.map((e) => e.rgb);
     if (kind === "film" && !session.hasBoard) throw new Error(t("error.unreachable"));
-    if (kind === "film") return makeFilm(session, spot, palette, signal, progress);
     const { title, logoId } = session.settings ?? size;
-    const lines = captionLines(title, location.href, `(${x}, ${y})`);
-    return makePicture(renderer.board, renderer.scene, spot, palette, { logo: await loadLogo(logoId), lines });
+    const lines = captionLines(title, location.href, kind === "film" ? "" : `(${x}, ${y})`);
+    const caption = { logo: await loadLogo(logoId), lines };
+    if (kind === "film") return makeFilm(session, spot, palette, caption, signal, progress);
+    return makePicture(renderer.board, renderer.scene, spot, palette, caption);
   });
   const copy = async () => {
     dialog.close();

@@ -9,12 +9,10 @@ import type { RemoteSession } from "../../page/board/remote.ts";
 import type { FilmTimes } from "../../protocol/api.gen.ts";
 import { chunkOf, rectHas } from "../../protocol/grid.ts";
 import { wordText } from "../../protocol/hash.ts";
-import { sentWhole, type Settings } from "../../protocol/settings.ts";
-import { loadLogo } from "../about/attachments.ts";
+import { sentWhole } from "../../protocol/settings.ts";
 import { fetchOK } from "../rankings/server.ts";
 import { hidesPixels } from "../templates/picture.ts";
 import type { Pixels } from "../templates/pixels.ts";
-import { captionLines } from "./caption.ts";
 import { Gif, indexColours } from "./gif.ts";
 import { encodePNG } from "./png.ts";
 import { cut, resize, sizeWithin, timeLapse, type Spot } from "./spot.ts";
@@ -103,9 +101,8 @@ export async function pngOf(canvas: HTMLCanvasElement): Promise<Blob> {
 }
 
 /** Draws the caption of a film: that of a picture, at the film's scale. It is empty if the browser hides pixels. */
-async function filmCaption({ title, logoId }: Settings, width: number): Promise<Pixels> {
+function filmCaption(caption: Caption, width: number): Pixels {
   if (hidesPixels()) return { width, height: 0, data: new Uint8ClampedArray() };
-  const caption = { logo: await loadLogo(logoId), lines: captionLines(title, location.href) };
   const scale = FILM_PX / PICTURE_PX;
   const height = caption.lines.length * CAPTION_PX * scale;
   const ctx = h("canvas", { width, height }).getContext("2d")!;
@@ -116,7 +113,8 @@ async function filmCaption({ title, logoId }: Settings, width: number): Promise<
 
 /** Returns a captioned GIF from the board's first tile until now, and reports its progress from 0 to 1. Errors carry a message for the player. */
 export async function makeFilm(
-  session: RemoteSession, spot: Spot, palette: readonly number[], signal: AbortSignal, progress: (done: number) => void,
+  session: RemoteSession, spot: Spot, palette: readonly number[], caption: Caption,
+  signal: AbortSignal, progress: (done: number) => void,
 ): Promise<Blob> {
   // All players get the same times, so the node's cache serves their boards.
   const plan = await retrying(() => fetchOK(url(`past/${wordText(session.epoch!)}/film`)), signal);
@@ -137,7 +135,7 @@ export async function makeFilm(
     return cutAt(Math.ceil(lastMs / 1000) * 1000);
   };
   const now = hasSpot(session.board, spot) || times.length === 0 ? cut(session.board, spot, grid) : await cutLast();
-  const band = await filmCaption(session.settings!, size.width);
+  const band = filmCaption(caption, size.width);
   const { pixels, colours } = indexColours(band.data, palette);
   const gif = new Gif({ width: size.width, height: size.height + band.height }, colours);
   const poster = new Uint8Array(size.width * (size.height + band.height)); // later frames leave the caption in place
