@@ -1,9 +1,9 @@
 // The list that leads a host from the closing to the next event.
 
 import { h, t, url } from "../../app.js";
-import type { FinishedEvent } from "../../protocol/api.gen.ts";
 import type { Desk } from "./desk.ts";
 import { downloadButton } from "./downloads.ts";
+import { fetchFinished, hasAtlas } from "./finished-event.ts";
 import { atlasLink, confirmNextEvent } from "./next-event.ts";
 import { nextOpening } from "./schedule.ts";
 import { delay } from "./server.ts";
@@ -27,15 +27,11 @@ export function afterClosing(desk: Desk): Part {
 
 /** Returns the address of the current event's atlas, or null if nobody has painted. It may not be built yet. */
 async function findAtlas(desk: Desk): Promise<URL | null> {
-  const finished = await desk.server.get<FinishedEvent[]>("finished-events");
-  const atlas = url(`../../archive/${finished.length + 1}/`);
-  const exists = async () => {
-    const answer = await fetch(new URL("totals.json", atlas), { method: "HEAD", cache: "no-store" });
-    return answer.status !== 404;
-  };
-  if (await exists()) return atlas;
+  const event = (await fetchFinished(desk)).length + 1;
+  const atlas = url(`../../archive/${event}/`);
+  if (await hasAtlas(event)) return atlas;
   await delay(CLOSING_LAG_MS);
-  return (await exists()) ? atlas : null;
+  return (await hasAtlas(event)) ? atlas : null;
 }
 
 function checklist(desk: Desk, atlas: URL): Child[] {
@@ -43,7 +39,7 @@ function checklist(desk: Desk, atlas: URL): Child[] {
     const button: HTMLElement = downloadButton(desk, kind, () => button.classList.add("desk-done"));
     return button;
   };
-  const startNext = async () => confirmNextEvent(desk, (await desk.server.get<FinishedEvent[]>("finished-events")).length + 1);
+  const startNext = async () => confirmNextEvent(desk, (await fetchFinished(desk)).length + 1);
   return [
     h("h2", {}, t("desk.afterTitle")),
     h("ol", { class: "desk-list" },

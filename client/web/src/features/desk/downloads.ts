@@ -2,6 +2,7 @@
 
 import { h, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
+import { endedEvent, fetchFromAtlas } from "./finished-event.ts";
 import { MINUTE_MS } from "./schedule.ts";
 import { hint, row, type Child } from "./widgets.ts";
 
@@ -27,14 +28,25 @@ export function downloads(desk: Desk): Child[] {
 export function downloadButton(desk: Desk, kind: Kind, onSaved = () => {}): HTMLElement {
   return desk.button(t(`desk.${kind}`), async () => {
     desk.showNotice("busy", t("desk.preparing"));
-    const r = await desk.server.fetch(pathOf(desk, kind), { method: kind === "backup" ? "POST" : "GET" });
-    const name = /filename="?([^";]+)/.exec(r.headers.get("Content-Disposition") ?? "")?.[1] ?? "placed";
-    const href = URL.createObjectURL(await r.blob());
+    const { name, content } = await fetchFile(desk, kind);
+    const href = URL.createObjectURL(content);
     h("a", { href, download: name }).click();
     setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_KEEP_MS);
     desk.showNotice("good", t("desk.downloaded", { name }));
     onSaved();
   });
+}
+
+/** Once an event has ended, its picture and its film are those of its atlas. */
+async function fetchFile(desk: Desk, kind: Kind): Promise<{ name: string; content: Blob }> {
+  const event = kind === "picture" || kind === "film" ? await endedEvent(desk) : null;
+  if (event !== null) {
+    const [file, name] = kind === "picture" ? ["board.png", `event-${event}.png`] : ["film.gif", `event-${event}.gif`];
+    return { name, content: await fetchFromAtlas(desk, event, file) };
+  }
+  const r = await desk.server.fetch(pathOf(desk, kind), { method: kind === "backup" ? "POST" : "GET" });
+  const name = /filename="?([^";]+)/.exec(r.headers.get("Content-Disposition") ?? "")?.[1] ?? "placed";
+  return { name, content: await r.blob() };
 }
 
 function pathOf({ settings }: Desk, kind: Kind): string {

@@ -1,18 +1,14 @@
 // The section "Next event": ends the event, and lists those that have finished. Hosts can rename, clean and hide them.
 
-import { h, Refused, t, url } from "../../app.js";
+import { h, t, url } from "../../app.js";
 import { isolate } from "../../page/base/bidi.ts";
 import type { FinishedEvent, Job } from "../../protocol/api.gen.ts";
 import { TITLE_CHARS_MAX } from "../setup/identity.ts";
 import { pickArea } from "./area-picker.ts";
 import type { Desk } from "./desk.ts";
+import { awaitFile, awaitsFirstTile, fetchFinished, finalPicture } from "./finished-event.ts";
 import { finish } from "./preview.ts";
-import { delay } from "./server.ts";
 import { field, hint, item, list, question, row, section, timeText, warning, type Child, type Part } from "./widgets.ts";
-
-/** How often the desk asks for an event's files while the node makes them. Each request waits some seconds. Then the host has to try again. */
-const ATTEMPTS_MAX = 60;
-const RETRY_MS = 2000;
 
 /** A file of an event's page. Only the desk's route serves a hidden event. */
 function fileOf(event: FinishedEvent, name = ""): string {
@@ -45,7 +41,7 @@ function eventItem(desk: Desk, event: FinishedEvent): HTMLElement {
   const path = `finished-events/${event.number}`;
   const manage = desk.menu(title, [
     desk.button(`${t("desk.rename")}…`, () => rename(desk, event, path)),
-    desk.button(`${t("desk.cleanEvent")}…`, () => clean(desk, event, path)),
+    desk.button(`${t("desk.cleanEvent")}…`, () => clean(desk, event)),
     event.hidden
       ? desk.confirmButton(t("desk.showEvent"), t("desk.showEventTitle", { title }), t("desk.showEventEffect"), path, { hidden: false })
       : desk.confirmButton(t("desk.hideEvent"), t("desk.hideEventTitle", { title }), t("desk.hideEventEffect"), path, { hidden: true }),
@@ -64,34 +60,27 @@ function rename(desk: Desk, event: FinishedEvent, path: string): void {
 }
 
 /** Lets the host choose an area of the event's picture. The tab "Area" then lists who painted there, and rolls them back. */
-async function clean(desk: Desk, event: FinishedEvent, path: string): Promise<void> {
+async function clean(desk: Desk, event: FinishedEvent): Promise<void> {
   const { step } = desk;
   desk.showNotice("busy", t("desk.preparing"));
-  await awaitFile(fileOf(event, "board.png"));
-  const png = await desk.server.fetch(`${path}/board.png`, { method: "GET" }); // a cache may have the picture from before a rollback
-  const image = await createImageBitmap(await png.blob());
+  const picture = await finalPicture(desk, event);
   desk.notice.replaceChildren();
   if (desk.step !== step) return; // the host has left meanwhile
-  const rect = { x: event.x ?? 0, y: event.y ?? 0, width: event.width, height: event.height };
   const period = { since_ms: event.start_ms + 1, until_ms: event.end_ms - 1 };
-  pickArea(desk, t("desk.whoPainted"), (area) => desk.showPainters(area, period), undefined, { rect, image });
+  pickArea(desk, t("desk.whoPainted"), (area) => desk.showPainters(area, period), undefined, picture);
 }
 
-/** Waits until the node has made a file of an event's page. */
-async function awaitFile(href: string): Promise<void> {
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    if ((await fetch(href, { method: "HEAD", cache: "no-store" })).ok) return;
-    await delay(RETRY_MS);
+/** Asks before it ends the event with this number. An event without tiles would only get a blank atlas. */
+export async function confirmNextEvent(desk: Desk, ends: number): Promise<void> {
+  if (await awaitsFirstTile(desk, ends)) {
+    const advice = desk.settings.frozen && !desk.settings.paused ? t("desk.staysClosed") : "";
+    return desk.showNotice("busy", `${t("desk.nextIsEmpty")} ${advice}`);
   }
-  throw new Refused(t("desk.eventNotReady"), "");
-}
-
-export function confirmNextEvent(desk: Desk, ends: number): void {
   const run = async () => {
     const job = await desk.server.send<Job>("POST", "next-event", { ends });
     const poll = async () => (await desk.server.get<Job[]>("jobs")).find((j) => j.id === job.id);
     await finish(desk, job, (j) => j.done, poll, t("desk.clearing"));
-    const event = (await desk.server.get<FinishedEvent[]>("finished-events"))[ends - 1]!;
+    const event = (await fetchFinished(desk))[ends - 1]!;
     void awaitFile(fileOf(event)).catch(() => {}); // the node makes the page now, so that its first visitor need not wait
     desk.showNotice("good", t("desk.nextStarted"), atlasLink(fileOf(event)));
   };
