@@ -7,11 +7,14 @@ import { pickArea } from "./area-picker.ts";
 import { banText, confirmBan } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { askPeriod, Filters } from "./filters.ts";
+import { fetchFinished, finalPicture } from "./finished-event.ts";
 import { groupList } from "./network-groups.ts";
 import { nextOffset, PAGE_ROWS, pages, Search, type Page } from "./lists.ts";
+import type { Marks, Picture } from "./overlay.ts";
 import { nameButton } from "./person.ts";
 import { confirmRollback, confirmRollbackAll, JOB_USERS_MAX, REMOVAL_USERS_MAX } from "./rollback.ts";
 import { periodSelect, periodText, sinceOf, wholeBoard, withHiddenTiles, type Period, type Scope } from "./scope.ts";
+import { messageOf } from "./server.ts";
 import { closeButton, field, hint, keyed, rectText, row, stack, tickItem, timeText, warning, type Child, type Part } from "./widgets.ts";
 
 /** Asks how far back to go, then previews the rollback of one user on the whole board. */
@@ -38,6 +41,7 @@ export class AreaTab implements Part {
   readonly #period = periodSelect();
   readonly #pastOption = h("option", { value: "past" }, t("desk.pastPeriod"));
   #past: Period | undefined; // a period that was typed, or marked in the history view
+  #backdrop: Picture | undefined; // the final picture of the finished event in which #past ends
   #listedPeriod = ""; // the value of #period for the list
   readonly #filters: Filters;
   #narrowing: Record<string, string> = {}; // of the list
@@ -73,6 +77,11 @@ export class AreaTab implements Part {
     this.element.append(...this.#parts.map((part) => part.element));
   }
 
+  /** What the board shows while the tab is open. */
+  get marks(): Marks {
+    return { area: this.area, picture: this.#backdrop };
+  }
+
   update(): void {
     for (const part of this.#parts) part.update();
     this.#reloadIfIdle();
@@ -101,6 +110,7 @@ export class AreaTab implements Part {
   /** Lists who painted in an area during a period, or else lately. */
   showArea(area: Rect, period?: Period): void {
     this.#past = period;
+    this.#dropBackdrop();
     if (period) this.#period.append(this.#pastOption);
     this.#period.value = period ? this.#pastOption.value : periodSelect().value;
     this.#choose(area);
@@ -109,6 +119,7 @@ export class AreaTab implements Part {
   #choose(area: Rect | undefined): void {
     if (!area || !this.#pastOption.selected) {
       this.#past = undefined;
+      this.#dropBackdrop();
       if (this.#pastOption.selected) this.#period.value = periodSelect().value;
       this.#pastOption.remove();
       this.#pastOption.selected = false;
@@ -121,9 +132,32 @@ export class AreaTab implements Part {
     if (area) requestAnimationFrame(() => this.#desk.overlay.frame(area)); // by then a phone's sheet has its full height again
   }
 
+  /** Covers the live board with the picture of the finished event that the list is about, if it is about one. */
+  async #loadBackdrop(): Promise<void> {
+    const [desk, scope] = [this.#desk, this.#scope];
+    const untilMs = scope.until_ms;
+    if (!untilMs || desk.page.history.isOpen) return; // the history shows the past itself
+    const event = (await fetchFinished(desk)).find(({ end_ms }) => untilMs < end_ms);
+    const picture = event && (await finalPicture(desk, event));
+    if (!picture || scope !== this.#scope || !this.area) return;
+    if (!this.#backdrop) {
+      const { x, y, width, height } = picture.rect;
+      desk.page.stage.camera.setBoard(width, height, x, y); // the live board may be smaller
+      desk.overlay.frame(this.area);
+    }
+    this.#backdrop = picture;
+    desk.onChange();
+  }
+
+  #dropBackdrop(): void {
+    const { stage } = this.#desk.page;
+    if (this.#backdrop) stage.setSettings(stage.renderer.settings!); // the camera keeps to the live board again
+    this.#backdrop = undefined;
+  }
+
   #heading(): Child[] {
     const desk = this.#desk;
-    const pick = () => pickArea(desk, t("desk.whoPainted"), (area) => this.#choose(area), this.area);
+    const pick = () => pickArea(desk, t("desk.whoPainted"), (area) => this.#choose(area), this.area, this.#backdrop);
     if (this.area) {
       const clear = closeButton(t("desk.deselect"), () => this.#choose(undefined));
       return [h("div", { class: "desk-area" }, desk.button(rectText(this.area), pick), this.#period, clear)];
@@ -136,6 +170,7 @@ export class AreaTab implements Part {
     if (!this.area) return [];
     this.#scope = { rect: withHiddenTiles(this.#desk, this.area), ...(this.#past ?? { since_ms: sinceOf(this.#desk.nowMs, this.#period) }) };
     [this.#listedPeriod, this.#narrowing] = [this.#period.value, this.#filters.query()];
+    this.#loadBackdrop().catch((err: unknown) => this.#desk.showNotice("bad", messageOf(err)));
     return [this.#filters.element, ...this.#search.run()];
   }
 
@@ -194,7 +229,7 @@ export class AreaTab implements Part {
     const ticked = [...this.#ticked.values()];
     if (ticked.length === 0) {
       if (Object.keys(this.#narrowing).length > 0) return []; // "everybody" would include those whom the filters hide
-      return [row(desk.button(`${t("desk.rollbackAll")}…`, () => confirmRollbackAll(desk, this.#scope)))];
+      return [row(desk.button(`${t("desk.rollbackAll")}…`, () => confirmRollbackAll(desk, this.#scope, this.#backdrop)))];
     }
     const untick = () => {
       this.#ticked.clear();
@@ -202,7 +237,8 @@ export class AreaTab implements Part {
     };
     const clear = closeButton(t("desk.untick"), untick);
     if (ticked.length > REMOVAL_USERS_MAX) return [row(warning(t("desk.tooMany", { n: REMOVAL_USERS_MAX })), clear)];
-    const rollback = (ban = false) => confirmRollback(desk, ticked, this.#scope, { ban, onDone: () => this.#ticked.clear() });
+    const onDone = () => this.#ticked.clear();
+    const rollback = (ban = false) => confirmRollback(desk, ticked, this.#scope, { ban, backdrop: this.#backdrop, onDone });
     // Bans without a rollback take a request and an entry of the log each.
     const banOnly = () => confirmBan(desk, ticked.map((p) => p.user), { scope: this.#scope });
     const ban = () => (ticked.length > JOB_USERS_MAX ? rollback(true) : banOnly());

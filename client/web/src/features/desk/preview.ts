@@ -9,7 +9,7 @@ import type { Marks, Picture } from "./overlay.ts";
 import type { PeopleCheck } from "./people-check.ts";
 import { isWholeBoard, union, wholeBoard } from "./scope.ts";
 import { delay, messageOf } from "./server.ts";
-import { question, row, stack, type Child } from "./widgets.ts";
+import { question, row, stack, warning, type Child } from "./widgets.ts";
 
 const POLL_MS = 400;
 /** After this many polls, the desk stops waiting for an action and refers to the log. */
@@ -58,6 +58,8 @@ interface Preview {
   readonly isQuestion?: boolean;
   readonly above?: readonly Child[];
   readonly controls?: readonly Child[];
+  /** The picture of the finished event that the action is about. It covers the live board. */
+  readonly backdrop?: Picture | undefined;
   /** What stays in sight while a long step scrolls. The warning about the size and the switch then do so too. */
   readonly pinned?: { readonly warnings: readonly Child[]; readonly controls: readonly Child[] };
   /** The pictures of those whom the action hits, somewhere in above. A ban waits until they have been on screen. */
@@ -74,7 +76,7 @@ interface Preview {
 
 /** Opens a preview, unless it has neither an effect nor controls that could give it one. It can be confirmed only while it shows its current plan. */
 export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
-  const { above = [], controls = [], pinned, people } = preview;
+  const { above = [], controls = [], pinned, people, backdrop } = preview;
   const asQuestion = (title: string) => (preview.isQuestion ? title : question(title));
   let plan = await preview.plan();
   if (plan.run === null && controls.length === 0) return desk.showNotice("busy", t("desk.nothing"), ...eventLines(plan));
@@ -93,14 +95,14 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     submit.disabled = !isPlanCurrent || plan.run === null || mustWait;
   };
   const show = (image: ImageBitmap | undefined) => {
-    const area = isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
+    const area = !backdrop && isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
     const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(area); // otherwise the camera stays where the moderator has moved it
     marks.area = area;
     result.replaceChildren(h("div", {}, ...plan.summary, ...eventLines(plan)), pinned ? "" : pictureSwitch.element);
     pictureSwitch.element.hidden = !image;
     const { picture: rect, shrink, repeat } = plan;
     const picture = image && { rect, image };
-    pictureSwitch.set(picture);
+    pictureSwitch.set(picture ?? backdrop);
     stopCloseUp();
     if (picture && shrink) stopCloseUp = followCloseUp(desk, picture, shrink, (query) => repeat(query).then(pictureOf));
     if (isNewArea) desk.overlay.frame(viewOf(desk, plan, image) ?? area);
@@ -177,11 +179,15 @@ function showSize(box: HTMLElement, size: RemovalSize | undefined): void {
 
 /** Says which finished events a plan changes, and which it leaves out. */
 function eventLines({ events = [] }: Result): Child[] {
-  const line = (key: "desk.eventsChange" | "desk.eventsLeftOut", leftOut: boolean) => {
-    const numbers = events.filter((event) => Boolean(event.left_out) === leftOut).map((event) => event.number);
-    return numbers.length > 0 ? h("p", {}, t(key, { numbers: numbers.join(", ") })) : "";
-  };
-  return [line("desk.eventsChange", false), line("desk.eventsLeftOut", true)];
+  const placements = events.reduce((sum, event) => sum + event.placements, 0);
+  const count = placements > 0 ? t("desk.eventsPlacements", { n: placements }) : "";
+  const numbersOf = (leftOut: boolean) =>
+    events.filter((event) => Boolean(event.left_out) === leftOut).map((event) => event.number).join(", ");
+  const [changed, leftOut] = [numbersOf(false), numbersOf(true)];
+  return [
+    changed && warning(`${t("desk.eventsChange", { numbers: changed })} ${count}`),
+    leftOut && h("p", {}, t("desk.eventsLeftOut", { numbers: leftOut })),
+  ];
 }
 
 async function decode({ png, tiles }: Result): Promise<ImageBitmap | undefined> {

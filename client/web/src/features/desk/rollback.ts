@@ -4,10 +4,12 @@ import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
 import { BanFields } from "./bans.ts";
 import type { Desk } from "./desk.ts";
+import { fetchFinished } from "./finished-event.ts";
+import type { Picture } from "./overlay.ts";
 import { PeopleCheck } from "./people-check.ts";
 import { groupChangesText } from "./player-groups.ts";
 import { dryRun, emptyPlan, finish, openPreview, type Plan } from "./preview.ts";
-import { isWholeBoard, scopeText, wholeBoard, type Scope } from "./scope.ts";
+import { BEGINNING_MS, isWholeBoard, scopeText, wholeBoard, type Scope } from "./scope.ts";
 import { messageOf } from "./server.ts";
 import { check, hint, nameList, names, warning, type Child } from "./widgets.ts";
 
@@ -31,6 +33,8 @@ interface RollbackOptions {
   /** What the preview shows above and below its result. */
   readonly above?: readonly Child[];
   readonly below?: Child;
+  /** The picture of the finished event in which the period ends. */
+  readonly backdrop?: Picture | undefined;
   onDone?(): void;
 }
 
@@ -69,15 +73,22 @@ export function removalTitle(r: Removal): string {
 }
 
 /** Previews the rollback of everybody in an area. */
-export function confirmRollbackAll(desk: Desk, scope: Scope): Promise<void> {
+export function confirmRollbackAll(desk: Desk, scope: Scope, backdrop?: Picture): Promise<void> {
   const plan = () => planJob(desk, { ...scope, users: [] });
   const above = [warning(scope.until_ms ? t("desk.allEffectPast") : t("desk.allEffect"))];
-  return openPreview(desk, { words: () => [t("desk.rollbackAll"), t("desk.rollback")], above, plan });
+  return openPreview(desk, { words: () => [t("desk.rollbackAll"), t("desk.rollback")], above, backdrop, plan });
 }
 
-/** Previews the rollback of some users, and offers to ban them. */
-export function confirmRollback(desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {}): Promise<void> {
-  const { network, risky, above = [], below = "", onDone } = options;
+/**
+ * Previews the rollback of some users, and offers to ban them.
+ * A period such as "the last 30 minutes" leaves finished events alone, unless the moderator includes them.
+ */
+export async function confirmRollback(
+  desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {},
+): Promise<void> {
+  const eventStartMs = scope.until_ms ? BEGINNING_MS : ((await fetchFinished(desk)).at(-1)?.end_ms ?? 0) + 1;
+  const earlierEvents = h("input", { type: "checkbox", checked: scope.since_ms === BEGINNING_MS });
+  const { network, risky, above = [], below = "", backdrop, onDone } = options;
   const idOf = (target: Target) => target.id ?? target.user;
   const people = new PeopleCheck(desk);
   const chosen = () => targets.filter((target) => !people.leftOut.has(idOf(target)));
@@ -94,7 +105,8 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
   let hasNewBan = false;
   ban.length.addEventListener("change", () => (hasNewBan = people.element.hidden === true));
   const plan = async (): Promise<Plan> => {
-    const where = { ...scope, rect: everywhere.checked ? undefined : scope.rect };
+    const since_ms = earlierEvents.checked ? scope.since_ms : Math.max(scope.since_ms, eventStartMs);
+    const where = { ...scope, since_ms, rect: everywhere.checked ? undefined : scope.rect };
     const players = targets.filter((target) => !target.role); // a removal leaves the staff out anyway
     await people.show(showsPeople() ? players.map(idOf) : [], where);
     if (hasNewBan) people.element.scrollIntoView({ block: "start" });
@@ -114,6 +126,7 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
   };
   return openPreview(desk, {
     words,
+    backdrop,
     above: [...above, people.element],
     people: { check: people, isBan: () => ban.lengthMs > 0 },
     risky,
@@ -121,9 +134,10 @@ export function confirmRollback(desk: Desk, targets: readonly Target[], scope: S
       below,
       network === undefined ? "" : check(close, t("desk.closeNetwork")),
       isWholeBoard(desk, scope.rect) ? "" : check(everywhere, t("desk.everywhere")),
+      scope.since_ms < eventStartMs ? check(earlierEvents, t("desk.earlierEvents")) : "",
       ban.element,
     ],
-    key: () => [everywhere.checked, isRemoval(), [...people.leftOut]],
+    key: () => [everywhere.checked, earlierEvents.checked, isRemoval(), [...people.leftOut]],
     plan,
   });
 }
