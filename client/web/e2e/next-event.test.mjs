@@ -4,22 +4,38 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
-import { checkDesk, coloursOf, confirmStep, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
+import { checkDesk, closePages, coloursOf, confirmStep, openWithRole, press, section, tab, waitVisible } from "./desk.mjs";
 import {
-  adminApi, api, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, RED, sendAs, shot, until, WAIT, WHITE,
+  adminApi, api, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, placeAs, RED, sendAs, settings, shot,
+  suite, until, WAIT, WHITE,
 } from "./harness.mjs";
 import { quickTap } from "./screens.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
 const TITLE = "<b>Spring</b> & friends";
-let host, page, group;
+let host, ann, page, group;
 
-check("the host starts the next event", async () => {
+/** Presses the desk's button for the picture, and checks that the file shows the first event: 40 x 30 tiles, enlarged. */
+async function assertFirstPicture(button) {
+  const [download] = await Promise.all([host.waitForEvent("download"), button.tap()]);
+  const png = await buffer(await download.createReadStream());
+  assert.deepEqual([download.suggestedFilename(), png.readUInt32BE(16), png.readUInt32BE(20)], ["event-1.png", 2000, 1500]);
+}
+
+/** Waits until a page's ending shows an image of this size. */
+const waitImage = (guest, size) => guest.waitForFunction((want) => {
+  const image = document.getElementById("ending-image");
+  return `${image?.naturalWidth}x${image?.naturalHeight}` === want;
+}, size, WAIT);
+
+check("the host ends the painting", async () => {
   await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 40, height: 30, title: TITLE } });
   group = await paintWork(SPOT);
   const { token } = await api("/api/login/bob", { method: "POST" });
   await sendAs(token, "POST", "reports", { x: SPOT.x, y: SPOT.y, reason: "picture" });
+  ann = suite.pages.ann = await open(PHONE, "ann");
   host = await openWithRole({ ...PHONE, url: process.env.PLACED_EDGE_URL }, "Hedy", "host");
   await tab(host, "event");
   await section(host, "Next event");
@@ -38,6 +54,27 @@ check("the host starts the next event", async () => {
   assert.match(film.suggestedFilename(), /\.gif$/);
   assert.match(await host.getByRole("link", { name: "Atlas" }).getAttribute("href"), /\/archive\/1\/$/);
   await checkDesk(host, "after-closing");
+  ignoreFaults(/503/); // the node was still making the files
+});
+
+check("a title and a size for the next event change neither the ending nor the downloads", async () => {
+  await settings({ title: "Autumn", width: 80, height: 30 });
+  await ann.reload(); // the page forgets the settings of the closing
+  await waitImage(ann, "1200x964"); // the page draws 40 x 30 tiles, and a caption
+  assert.ok((await ann.textContent("#ending-thanks")).startsWith(TITLE));
+  await settings({ width: 3, height: 3 }); // no painted tile is left on the board
+  await waitImage(ann, "2000x1500"); // the atlas's picture
+  assert.ok((await ann.textContent("#ending-thanks")).startsWith(TITLE));
+  await ann.check("#ending-souvenir");
+  await waitImage(ann, "1080x1350");
+  await shot(ann, "souvenir-of-smaller-board");
+  await closePages("ann");
+  await assertFirstPicture(host.getByRole("button", { name: "Picture (PNG)" }));
+  await settings({ width: 40, height: 30 });
+  ignoreFaults(/503/);
+});
+
+check("the host starts the next event", async () => {
   await tab(host, "event");
   await section(host, "Next event");
   await press(host, "Start…");
@@ -54,6 +91,14 @@ check("the host starts the next event", async () => {
   const [download] = await Promise.all([host.waitForEvent("download"), press(host, "Download")]);
   assert.equal(await download.failure(), null);
   ignoreFaults(/503/); // the node was still making the files
+});
+
+check("until the next event opens, it cannot end, and the picture is that of the finished one", async () => {
+  await press(host, "Start the next event…");
+  await waitVisible(host, "nobody has painted yet. The board stays closed until you press “Open now”");
+  await section(host, "Downloads");
+  await assertFirstPicture(host.getByRole("button", { name: "Picture (PNG)" }));
+  await section(host, "Next event");
 });
 
 check("a latecomer gets the ending of the finished event, and the menu leads to the list of events", async () => {
@@ -152,6 +197,14 @@ check("a copy of that page works without the node, in the visitor's language", a
   rmSync(folder, { recursive: true });
 });
 
+/** Waits until the desk's layer above the board has a colour, or no longer has it. */
+const waitOverlay = (colour, present = true) => host.waitForFunction(([want, isWanted]) => {
+  const canvas = document.querySelector(".desk-overlay");
+  const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+  const [r, g, b] = want.split(",").map(Number);
+  return data.some((red, i) => i % 4 === 0 && red === r && data[i + 1] === g && data[i + 2] === b) === isWanted;
+}, [colour, present], { ...WAIT, polling: 200 });
+
 check("the host renames, hides and cleans the finished event, although the board is smaller now", async () => {
   const totals = () => fetch(new URL("totals.json", page.url()));
   const manage = async (label) => {
@@ -181,10 +234,21 @@ check("the host renames, hides and cleans the finished event, although the board
   }
   await checkDesk(host, "clean-event");
   await confirmStep(host);
-  await waitVisible(host, "ann", "#desk li");
+  await waitVisible(host, "Tiles visible: 4 of 5", "#desk li");
+  assert.doesNotMatch(await host.innerText("#desk"), /1970/);
+  await waitOverlay(RED);
+  await checkDesk(host, "clean-event-painters");
+  await host.locator("#desk li").getByRole("checkbox").check();
+  await press(host, "Roll back (1)…");
+  await waitVisible(host, "Placements affected in their atlases: 5.");
+  await waitOverlay(RED);
+  await checkDesk(host, "clean-event-preview");
+  await press(host, "Cancel");
+  await host.locator("#desk li").getByRole("checkbox").uncheck();
   await press(host, "Roll back everybody here…");
   await waitVisible(host, "Finished events that change: 1.");
   await confirmStep(host);
+  await waitOverlay(RED, false);
 
   await tab(host, "event");
   await manage("Show again…");
@@ -192,4 +256,24 @@ check("the host renames, hides and cleans the finished event, although the board
   await until(async () => (await (await totals()).text()).includes('"title":"Spring","width":40,"height":30,"placements":0'), "the corrected page");
   assert.doesNotMatch(await (await fetch(page.url())).text(), /Night owls/);
   ignoreFaults(/503/);
+});
+
+check("a rollback of the last 30 minutes leaves the finished event alone, unless the host includes it", async () => {
+  await settings({ frozen: false, width: 40, height: 30 });
+  await placeAs("ann", 9, 9, 5);
+  await until(async () => (await adminApi("jobs", "GET")).every((job) => job.done));
+  await adminApi("next-event", "POST", { ends: 2 });
+  await until(async () => (await adminApi("jobs", "GET")).every((job) => job.done));
+  await settings({ frozen: false });
+  await placeAs("ann", 1, 1, 5);
+  await tab(host, "area");
+  await host.locator(".desk-area .close").tap();
+  await press(host, "Whole board");
+  await host.locator("#desk li").getByRole("checkbox").check();
+  await press(host, "Roll back (1)…");
+  await waitVisible(host, "1 placement will be hidden");
+  assert.doesNotMatch(await host.innerText("#desk"), /Finished events that change/);
+  await host.getByLabel("Include their tiles in finished events").check();
+  await waitVisible(host, "Finished events that change: 2. Placements affected in their atlases: 1.");
+  await checkDesk(host, "rollback-with-finished-events");
 });
