@@ -96,6 +96,14 @@ check("the host starts the next event", async () => {
 check("until the next event opens, it cannot end, and the picture is that of the finished one", async () => {
   await press(host, "Start the next event…");
   await waitVisible(host, "nobody has painted yet. The board stays closed until you press “Open now”");
+  await press(host, "Set-up guide");
+  for (const step of [2, 3]) {
+    await press(host, "Next");
+    await waitVisible(host, `step ${step} of`);
+  }
+  await waitVisible(host, "until you press “Open now”", "#setup");
+  await checkDesk(host, "guide-of-next-event");
+  await press(host, "Skip the guide");
   await section(host, "Downloads");
   await assertFirstPicture(host.getByRole("button", { name: "Picture (PNG)" }));
   await section(host, "Next event");
