@@ -1720,6 +1720,7 @@ paths:
       description: >-
         Closes the board and its open reports, and removes the plan, the announcement and the protected areas.
         Then it starts a job that clears the board. Open the board again when that job is done.
+        The status is 409 if the board has not opened since the last event ended.
       security: [{admin: []}]
       parameters: [{$ref: "#/components/parameters/Operator"}]
       requestBody:
@@ -3031,7 +3032,7 @@ paths:
       operationId: deskPostNextEvent
       summary: End the event and clear the board (host)
       description: >-
-        Closes the board and its open reports, and removes the plan, the announcement and the protected areas. Then it starts a job that clears the board. Open the board again when that job is done.
+        Closes the board and its open reports, and removes the plan, the announcement and the protected areas. Then it starts a job that clears the board. Open the board again when that job is done. The status is 409 if the board has not opened since the last event ended.
       security: [{cookie: []}, {token: []}]
       requestBody:
         required: true
@@ -3849,6 +3850,17 @@ components:
         last_ms: {type: integer, format: int64, description: Time of the last placement in Unix milliseconds.}
         event: {type: integer, description: "The number of the current event. While the board is closed, its atlas is under /archive/."}
         previous_event: {type: integer, description: "The number of the last finished event, whose atlas is under /archive/. Omitted if it is hidden, and once the current event has a placement."}
+        closed: {$ref: "#/components/schemas/ClosedEvent"}
+    ClosedEvent:
+      type: object
+      description: The current event, once it has placements and has closed. Later settings do not change it.
+      required: [title, area, colours]
+      additionalProperties: false
+      properties:
+        title: {type: string}
+        logo_id: {type: string}
+        area: {$ref: "#/components/schemas/Rect"}
+        colours: {type: array, items: {type: integer}, description: "0xRRGGBB, in the order of the palette."}
     SignedIn:
       type: object
       required: [user, anonymous, token, expires_ms]

@@ -12,9 +12,9 @@ const opens = { ...made, id: "opens", at_ms: 100, patch: { frozen: false } };
 const grows = { ...made, id: "grows", at_ms: 150, patch: { width: 20 } };
 const closes = { ...made, id: "closes", at_ms: 200, patch: { frozen: true, announcement: "Goodbye" } };
 
-test("closing cancels planned openings and closings, and nothing else", () => {
+test("closing cancels planned openings, closings and growth, and nothing else", () => {
   const change = closeNow(board(opens, grows, closes));
-  assert.deepEqual(change.plan_remove, ["opens", "closes"]);
+  assert.deepEqual(change.plan_remove, ["opens", "grows", "closes"]);
   assert.deepEqual(change.plan_add, [{ at_ms: 200, patch: { announcement: "Goodbye" } }]);
 });
 

@@ -3,7 +3,7 @@
 import { colourName, h, Refused, t } from "../../app.js";
 import type { Desk } from "./desk.ts";
 import { MINUTE_MS } from "./schedule.ts";
-import type { Period } from "./scope.ts";
+import { BEGINNING_MS, type Period } from "./scope.ts";
 import { duration, field, hint, select } from "./widgets.ts";
 
 const AGES_MS = [2, 10, 30, 120].map((minutes) => minutes * MINUTE_MS);
@@ -47,7 +47,7 @@ export class Filters {
 /** Asks for a period, exact to the second. Without an end, it lasts until now. */
 export function askPeriod(desk: Desk, initial: Period, use: (period: Period) => void): void {
   const input = (ms: number | undefined, required: boolean) => {
-    const local = ms ? new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19) : "";
+    const local = ms && ms !== BEGINNING_MS ? new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19) : "";
     return h("input", { type: "datetime-local", step: 1, value: local, required });
   };
   const [from, to] = [input(initial.since_ms, true), input(initial.until_ms, false)];

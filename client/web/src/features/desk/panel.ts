@@ -173,7 +173,7 @@ export class Panel {
       return overlay.show({});
     }
     document.documentElement.dataset["desk"] = step === null ? "tabs" : step.low ? "picking" : "step";
-    overlay.show(step?.marks ?? { area: step === null && this.#tab.part === this.#area ? this.#area.area : undefined });
+    overlay.show(step?.marks ?? (step === null && this.#tab.part === this.#area ? this.#area.marks : {}));
     this.#strip.update();
     this.#stragglers.update();
     if (step === null) this.#tab.part.update();

@@ -50,10 +50,21 @@ export function planTimes(
   };
 }
 
-/** Closes the board so that no plan opens it again. */
+/** The settings that the section "Schedule" plans. */
+const SCHEDULED = new Set(["frozen", "paused", "width", "height", "open_area", "palette"]);
+
+/** Closes the board, and cancels its schedule: no plan opens it again, makes it grow, or adds colours. */
 export function closeNow(s: SettingsRecord): Change {
-  return { patch: { frozen: true }, ...unplan((s.plan ?? []).filter((p) => p.patch.frozen !== undefined)) };
+  const entries = (s.plan ?? []).filter((p) => Object.keys(p.patch).some((name) => SCHEDULED.has(name)));
+  const rest = entries.map(({ at_ms, patch }) => (
+    { at_ms, patch: Object.fromEntries(Object.entries(patch).filter(([name]) => !SCHEDULED.has(name))) }
+  ));
+  const plan_add = rest.filter((p) => Object.keys(p.patch).length > 0);
+  return { patch: { frozen: true }, plan_remove: entries.map((p) => p.id), plan_add };
 }
+
+/** Reports whether the board is closed, and no plan opens it. */
+export const staysClosed = (s: SettingsRecord) => s.frozen && !s.paused && !nextOpening(s);
 
 /** Opens the board. That replaces a planned opening, unless a planned closing comes before it. */
 export function openNow(s: SettingsRecord): Change {

@@ -58,6 +58,7 @@ export function withHiddenTiles({ settings }: Board, rect: Rect): Rect {
 
 export function periodText({ since_ms, until_ms }: Period): string {
   if (!until_ms) return since_ms === BEGINNING_MS ? t("desk.allTime") : t("desk.since", { time: timeText(since_ms) });
+  if (since_ms === BEGINNING_MS) return t("desk.upTo", { time: timeText(until_ms) });
   const today = new Date(since_ms).toDateString() === new Date(serverNow()).toDateString();
   const style = { dateStyle: today ? undefined : "medium", timeStyle: "medium" } as const;
   return new Intl.DateTimeFormat(dateLocale(spoken()), style).formatRange(since_ms, until_ms);

@@ -7,9 +7,9 @@ import { missing } from "../setup/palettes.ts";
 import type { Desk } from "./desk.ts";
 import { Draft } from "./draft.ts";
 import { isGrowth, stateAt, unplanGrowth } from "./growth-plan.ts";
-import { MINUTE_MS, nextClosing, nextOpening, planTimes, unplan } from "./schedule.ts";
+import { MINUTE_MS, nextClosing, nextOpening, planTimes, staysClosed, unplan } from "./schedule.ts";
 import { futureMs, timeInput, zoneHint } from "./times.ts";
-import { duration, field, hint, item, list, openAreaText, sectionOf, sizeText, timeText, type Part } from "./widgets.ts";
+import { duration, field, hint, item, list, openAreaText, sectionOf, sizeText, timeText, warning, type Part } from "./widgets.ts";
 
 export function scheduleSection(desk: Desk): Part {
   const value = () => planned(desk).map(plannedText).join(", ") || t("desk.none");
@@ -31,6 +31,9 @@ export function plannedText({ patch, at_ms }: PlannedChange): string {
   const what = patch.frozen === undefined ? additions : patch.frozen ? t("desk.closing") : t("desk.opening");
   return `${what} ${timeText(at_ms)}`.trim();
 }
+
+/** Says how to open the board, if no plan opens it. */
+export const closedWarning = ({ settings }: Desk) => warning(staysClosed(settings) ? t("desk.staysClosed") : "");
 
 export const plannedList = (desk: Desk, entries = planned(desk)) => list(entries.map((p) => plannedItem(desk, p)));
 
@@ -65,7 +68,8 @@ export function timesForm(desk: Desk): HTMLElement {
   const plan = () => {
     const [opensMs, closesMs] = [changedMs(opens), changedMs(closes)];
     const effects = [effect("desk.openingEffect", opensMs), effect("desk.closingEffect", closesMs)].filter(Boolean);
-    if (effects.length > 0) effects.push(t("desk.countdown"));
+    const remainsClosed = opensMs === undefined && staysClosed(desk.settings);
+    if (effects.length > 0) effects.push(t(remainsClosed ? "desk.staysClosed" : "desk.countdown"));
     const cancelled = [...emptied(opens, nextOpening(desk.settings)), ...emptied(closes, nextClosing(desk.settings))];
     effects.push(...cancelled.map((p) => t("desk.unplanEffect", { what: plannedText(p) })));
     if (effects.length === 0) throw new Refused(t("desk.noTime"), "");

@@ -1,6 +1,7 @@
 // Loads a player's placements page by page, and the current colours of those tiles.
 
 import { url } from "../../app.js";
+import type { Size } from "../../engine/scene.ts";
 import type { UserTile } from "../../page/base/api.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
 import { unpackImage } from "../../protocol/bytes.ts";
@@ -34,22 +35,28 @@ export class Loader {
     return this.partial && this.#placements.length < PLACEMENTS_MAX;
   }
 
-  /** Loads the next page, and returns all tiles so far that lie on the board. */
-  async load(): Promise<OwnTile[]> {
+  /** Loads the next page, and returns all tiles so far that lie on a board of this size. */
+  async load({ width, height }: Size = this.#session.settings!): Promise<OwnTile[]> {
     const session = this.#session;
     const isFirstPage = this.#placements.length === 0;
     const justPlaced = isFirstPage ? session.justPlaced : [];
     const page = await fetchUserHistory(session.user, this.#next, PAGE_SIZE);
     this.#next = page.next;
     this.#placements.push(...justPlaced, ...page.items.filter((p) => !p.hidden)); // tally drops the duplicates
-    const { width, height } = session.settings!;
     const placements = this.#placements.filter((p) => p.x < width && p.y < height);
-    const missing = [...new Set(placements.map((p) => chunkOf(p.x, p.y)))].filter((c) => !session.knows(c) && !this.#chunks.has(c));
+    const missing = [...new Set(placements.filter((p) => this.#isOnBoard(p.x, p.y)).map((p) => chunkOf(p.x, p.y)))]
+      .filter((c) => !session.knows(c) && !this.#chunks.has(c));
     await Promise.allSettled(missing.slice(0, CHUNKS_MAX).map((c) => this.#fetchChunk(c)));
     return tally(placements, (x, y) => this.#colourAt(x, y));
   }
 
+  #isOnBoard(x: number, y: number): boolean {
+    const { width, height } = this.#session.settings!;
+    return x < width && y < height;
+  }
+
   #colourAt(x: number, y: number): number | null {
+    if (!this.#isOnBoard(x, y)) return null;
     const pending = this.#session.pending.find((p) => p.x === x && p.y === y);
     if (pending !== undefined) return pending.colour;
     const chunk = chunkOf(x, y);

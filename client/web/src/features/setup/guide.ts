@@ -6,9 +6,9 @@ import { wordText } from "../../protocol/hash.ts";
 import type { Desk } from "../desk/desk.ts";
 import { growthButton } from "../desk/growth.ts";
 import { joiningKey, joiningView } from "../desk/joining-section.ts";
-import { nextClosing, nextOpening } from "../desk/schedule.ts";
+import { nextClosing, nextOpening, staysClosed } from "../desk/schedule.ts";
 import { sizeAndPace } from "../desk/size-and-pace.ts";
-import { plannedList, timesForm } from "../desk/timetable.ts";
+import { closedWarning, plannedList, timesForm } from "../desk/timetable.ts";
 import { hasDraft, hint, keyed, stack, type Child, type Part } from "../desk/widgets.ts";
 import { awaitsSetup } from "./awaits-setup.ts";
 import { isPainted } from "./colours.ts";
@@ -46,12 +46,17 @@ const TIMES: Form = {
 };
 const GROWTH: Form = { build: (desk) => [growthButton(desk), plannedList(desk)], key: (desk) => desk.settings.plan };
 const GUESTS: Form = { build: joiningView, key: joiningKey };
+/** After "Start the next event", the board is closed. Guests who are invited then would find nothing to do. */
+const CLOSED: Form = {
+  build: (desk) => [closedWarning(desk)],
+  key: ({ settings }) => staysClosed(settings),
+};
 
 const STAGES: readonly Stage[] = [
   { name: "identity", title: "setup.identity", forms: [{ build: identity, key: identityKey }] },
   { name: "size", title: "setup.sizeAndPace", forms: [SIZE_AND_PACE] },
-  { name: "times", title: "desk.schedule", forms: [TIMES, GROWTH] },
-  { name: "guests", title: "desk.joining", forms: [GUESTS], adds: true },
+  { name: "times", title: "desk.schedule", forms: [CLOSED, TIMES, GROWTH] },
+  { name: "guests", title: "desk.joining", forms: [CLOSED, GUESTS], adds: true },
 ];
 
 /** The tab "Event" of a host: its sections below a button that opens the guide, or the guide in their place. */
