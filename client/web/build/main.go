@@ -81,7 +81,7 @@ func bundle(assets string) error {
 	if err := esbuild(append(common, "src/app.ts", "--format=esm", "--minify=false", "--outfile="+app)); err != nil {
 		return err
 	}
-	if err := hoistConstants(app); err != nil {
+	if err := shrinkBundle(app); err != nil {
 		return err
 	}
 	for _, args := range [][]string{

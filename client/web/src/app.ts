@@ -6,10 +6,10 @@ import { openPage } from "./page/main.ts";
 
 // What features may import from the running page (page/features.ts).
 export { Refused, REVALIDATE, url } from "./engine/http.ts";
-export { fetchHistory, problem, request } from "./page/base/api.ts";
+export { problem, request, showsCompleteHistories } from "./page/base/api.ts";
 export { element, h, setText, translate } from "./page/base/dom.ts";
 export { addTexts, colourName, numberText, spoken, t } from "./page/base/i18n.ts";
-export { agoWords, hiddenWords, leftWords, momentWords, timeWords, userWords } from "./page/base/words.ts";
+export { leftWords, momentWords, userWords } from "./page/base/words.ts";
 export { serverNow } from "./page/base/time.ts";
 export { decodeBoard } from "./protocol/wire.ts";
 

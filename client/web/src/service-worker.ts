@@ -1,7 +1,7 @@
 // The service worker serves a cached page while the server is unreachable, so that the saved board can be shown. It tries the network
 // first and never intercepts the API. Phones also need it for notifications (notification.ts).
 
-import { fetchWhole } from "./engine/timeout.ts";
+import { fetchUnlessStalled } from "./engine/timeout.ts";
 
 const CACHE = "placed-page";
 /** Matches the assets whose URL contains the hash of their build. */
@@ -118,8 +118,8 @@ async function serveAsset(request: Request): Promise<Response> {
   const found = await cache.match(request, { ignoreSearch: true }); // after any failure, loadFile adds ?retry
   if (found !== undefined && !isForeign(found)) return found;
   if (found !== undefined) await cache.delete(request, { ignoreSearch: true });
-  let response = await fetchWhole(request);
-  if (isForeign(response)) response = await fetchWhole(request, { cache: "reload" }); // the HTTP cache may have kept it
+  let response = await fetchUnlessStalled(request);
+  if (isForeign(response)) response = await fetchUnlessStalled(request, { cache: "reload" }); // the HTTP cache may have kept it
   const isImmutable = response.headers.get("Cache-Control")?.includes("immutable");
   if (response.ok && isImmutable && !isForeign(response)) await cache.put(request, response.clone()).catch(() => {});
   return response;
@@ -127,7 +127,7 @@ async function serveAsset(request: Request): Promise<Response> {
 
 worker.addEventListener("install", (e) => {
   void worker.skipWaiting();
-  e.waitUntil(fetchWhole(new URL(scope)).then((index) => (index.ok ? cachePage(index) : undefined)));
+  e.waitUntil(fetchUnlessStalled(new URL(scope)).then((index) => (index.ok ? cachePage(index) : undefined)));
 });
 worker.addEventListener("activate", (e) => e.waitUntil(worker.clients.claim()));
 worker.addEventListener("fetch", (e) => {

@@ -9,10 +9,10 @@ import { unpackImage } from "../src/protocol/bytes.ts";
 import { chunkID } from "../src/protocol/grid.ts";
 import { Code } from "../src/protocol/refusals.ts";
 import { parseSettings } from "../src/protocol/settings.ts";
-import { decodeBoard, decodeSecond } from "../src/protocol/wire.ts";
+import { decodeBoard } from "../src/protocol/wire.ts";
 import { PollFixture } from "./poll-fixture.ts";
 
-const feedAPI = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
+const feedAPI = createFeed({ url, parseSettings, decodeBoard, unpackImage });
 const ANN = { user: "ann", anonymous: false, turn: 1, wait_ms: 0 };
 
 function fixture(fields: Partial<PollFixture> = {}, seed = 1): PollFixture {

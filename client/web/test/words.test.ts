@@ -4,10 +4,11 @@ import "./fake-browser.ts"; // lets a feature import app.ts
 import de from "../lang/de.json";
 import en from "../lang/en.json";
 import type { SessionState } from "../src/engine/session-deps.ts";
+import { agoWords } from "../src/features/placements/words.ts";
 import { tileWords } from "../src/features/tile-story/index.ts";
 import { setLanguage } from "../src/page/base/i18n.ts";
 import {
-  agoWords, bannerWords, knowsPlayerState, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalSentence,
+  bannerWords, knowsPlayerState, leftWords, mayPlace, momentWords, onlineWords, problemWords, refusalSentence,
   refusalWords, stateWords, timerAnnouncement, timerWords, titleWords, userWords, type PlayerState,
 } from "../src/page/base/words.ts";
 import { Code } from "../src/protocol/refusals.ts";

@@ -2,9 +2,7 @@
 
 import { unpackImage } from "../protocol/bytes.ts";
 import { parseSettings } from "../protocol/settings.ts";
-import {
-  decodeBoard, decodeSecond, decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch,
-} from "../protocol/wire.ts";
+import { decodeBoard, decodeServer, encodeClient, SUBPROTOCOL, VersionMismatch } from "../protocol/wire.ts";
 import { browserClock } from "./clock.ts";
 import { socketURL, url } from "./http.ts";
 import { withScript } from "./scripts.ts";
@@ -74,7 +72,7 @@ export function poll(events: ConnectionEvents, mayBeSignedIn: boolean, lastUser:
     if (!closed) events.closed(CLOSE_UNKNOWN);
   };
   withScript("polling", ({ createFeed, PollConnection }) => {
-    const feed = createFeed({ url, parseSettings, decodeBoard, decodeSecond, unpackImage });
+    const feed = createFeed({ url, parseSettings, decodeBoard, unpackImage });
     const deps = { clock: browserClock, feed, nodeTime, random: Math.random };
     if (!closed) connection = new PollConnection(deps, events, mayBeSignedIn, lastUser);
   }, failed);

@@ -23,19 +23,12 @@ export function abortAfter(ms: number): AbortSignal {
  * Like fetch, but resolves only when the whole answer has arrived, and rejects with an AbortError if the request
  * stalls. A slow download may take any time.
  */
-export async function fetchWhole(address: Request | URL, init?: RequestInit): Promise<Response> {
-  const key = address instanceof Request ? address.url : address.href;
-  const isRepeated = unanswered.has(key);
-  if (isRepeated) init = { headers: { "Cache-Control": "max-age=60" }, ...init, cache: "no-store" };
-  if (unanswered.size === UNANSWERED_MAX) unanswered.clear();
-  unanswered.add(key);
+export async function fetchUnlessStalled(address: Request | URL, init?: RequestInit): Promise<Response> {
   const controller = new AbortController();
   const startTimer = () => setTimeout(() => controller.abort(), STALL_MS_MAX);
   let timer = startTimer();
-  let gotPage = false;
   try {
     const response = await fetch(address, { ...init, signal: controller.signal });
-    gotPage = response.ok && /html/.test(response.headers.get("Content-Type") ?? "");
     const body = response.clone().body?.getReader();
     do {
       clearTimeout(timer);
@@ -44,6 +37,24 @@ export async function fetchWhole(address: Request | URL, init?: RequestInit): Pr
     return response;
   } finally {
     clearTimeout(timer);
-    if (!isRepeated && !gotPage && !controller.signal.aborted) unanswered.delete(key);
+  }
+}
+
+/** Like fetchUnlessStalled, for an address of the API. A request that went wrong is repeated past the browser's cache. */
+export async function fetchWhole(address: URL, init?: RequestInit): Promise<Response> {
+  const isRepeated = unanswered.has(address.href);
+  if (isRepeated) init = { headers: { "Cache-Control": "max-age=60" }, ...init, cache: "no-store" };
+  if (unanswered.size === UNANSWERED_MAX) unanswered.clear();
+  unanswered.add(address.href);
+  let wentWrong = false;
+  try {
+    const response = await fetchUnlessStalled(address, init);
+    wentWrong = response.ok && /html/.test(response.headers.get("Content-Type") ?? "");
+    return response;
+  } catch (err) {
+    wentWrong = (err as Error).name === "AbortError";
+    throw err;
+  } finally {
+    if (!isRepeated && !wentWrong) unanswered.delete(address.href);
   }
 }

@@ -52,7 +52,7 @@ export interface Features {
   history: { History: new (page: PageParts, onToggle: (on: boolean) => void, complete: () => boolean) => HistoryView };
   minimap: { Minimap: new (stage: Stage) => MinimapView };
   "my-tiles": { MyTiles: new (host: MyTilesHost) => MyTilesCard };
-  offers: { showOffer(offer: Offer, accept: (() => void) | null): void };
+  offers: { makeOffer(occasion: Occasion): void };
   rankings: { openRankings(page: PageParts): void };
   report: { openReport(tile: Point, ui: UI): void };
   "saved-board": {
@@ -182,8 +182,21 @@ export interface SettingsHost {
   change(change: Partial<Prefs>): Promise<void>;
 }
 
-/** What the page can offer a player in a banner. */
-export type Offer = "name" | "notify" | "install" | "homeScreen";
+/** The browser's event that lets the page ask to be installed. */
+export interface InstallPrompt extends Event {
+  prompt(): Promise<unknown>;
+}
+
+/** What decides which offer suits a player who has just placed a tile. */
+export interface Occasion {
+  readonly cooldownMs: number;
+  readonly turn: number; // counts the player's tiles from 1
+  readonly tiles: number; // of this visit
+  readonly touch: boolean;
+  readonly chooseName: (() => void) | null; // null unless a name would keep the player's tiles
+  readonly install: InstallPrompt | null;
+  readonly notify: () => void; // turns notifications on
+}
 
 /** The templates of a player, and their panels. */
 export interface TemplateTools {

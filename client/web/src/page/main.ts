@@ -255,7 +255,7 @@ class Page {
     this.#stage.renderer.scene.placed = tile;
     this.#stage.draw();
     const chooseName = account.mayKeepTiles ? () => account.open() : null;
-    this.#offers.placed(this.#session.settings?.cooldownMs ?? 0, turn, chooseName);
+    this.#offers.placed({ cooldownMs: this.#session.settings?.cooldownMs ?? 0, turn, chooseName });
     this.#ui.say(t("place.done", { colour: this.#palette.name(colour), x: String(x), y: String(y) }));
   }
 

@@ -13,6 +13,14 @@ export type PastSpan = {
     readonly event: number;
     /** @description The number of the last finished event, whose atlas is under /archive/. Omitted if it is hidden, and once the current event has a placement. */
     readonly previous_event?: number;
+    readonly closed?: ClosedEvent;
+};
+export type ClosedEvent = {
+    readonly title: string;
+    readonly logo_id?: string;
+    readonly area: Rect;
+    /** @description 0xRRGGBB, in the order of the palette. */
+    readonly colours: readonly number[];
 };
 export type SignedIn = {
     readonly user: UserName;
@@ -273,6 +281,8 @@ export type SignInOptions = {
     }[];
     /** @description New players need the room code. */
     readonly room?: boolean;
+    /** @description Opaque. It changes with the room code. */
+    readonly room_id?: string;
     readonly captcha?: CaptchaWidget;
     readonly invites_only?: SettingInvitesOnly;
     /** @description A chosen name belongs to whoever takes it first. */
@@ -315,6 +325,8 @@ export type ListedGuest = {
     readonly name: string;
     /** @description The guest has had an invite under this name. A rename, a role, a revocation, an expiry or an erasure does not change that. */
     readonly invited: boolean;
+    /** @description A free name for an invited guest who was erased, and has no new invite yet. */
+    readonly new_name?: string;
 };
 export type BlockedNames = {
     readonly names: readonly BlockedName[];
@@ -391,6 +403,8 @@ export type Config = {
     }[];
     /** @description New players need the room code. */
     readonly room?: boolean;
+    /** @description Opaque. It changes with the room code. */
+    readonly room_id?: string;
     readonly captcha?: CaptchaWidget;
     readonly invites_only?: SettingInvitesOnly;
     /** @description A chosen name belongs to whoever takes it first. */
@@ -1104,6 +1118,10 @@ export type MyGroups = {
     /** @description The ID of a group; empty for none. */
     readonly following: string;
     readonly editing: readonly GroupSummary[];
+    /** @description The names of the groups that the caller's erasure would dissolve, because they have no other editor. */
+    readonly erasure_dissolves?: readonly string[];
+    /** @description The names of the other groups that it would rename, because the caller has chosen that name. */
+    readonly erasure_renames?: readonly string[];
     /** @description How many more tiles the caller must place to found a group. It is 0 while the board waits for its opening. */
     readonly tiles_needed: number;
 };

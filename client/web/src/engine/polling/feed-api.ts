@@ -9,6 +9,7 @@ import { wordText } from "../../protocol/hash.ts";
 import { Code, CODE_NAMES } from "../../protocol/refusals.ts";
 import type { parseSettings, Settings } from "../../protocol/settings.ts";
 import type * as wire from "../../protocol/wire.ts";
+import { decodeSecond } from "../../protocol/wire.ts";
 import { Refused, REVALIDATE, type url } from "../http.ts";
 import { fetchWhole } from "../timeout.ts";
 
@@ -61,7 +62,6 @@ export interface FeedTools {
   readonly url: typeof url;
   readonly parseSettings: typeof parseSettings;
   readonly decodeBoard: typeof wire.decodeBoard;
-  readonly decodeSecond: typeof wire.decodeSecond;
   readonly unpackImage: typeof unpackImage;
 }
 
@@ -105,7 +105,7 @@ export function createFeed(tools: FeedTools): FeedAPI {
       if (r.status === 404 && header(r, "Second") !== "") {
         return { epoch: header(r, "Epoch"), newest: Number(header(r, "Second")) };
       }
-      return { ...tools.decodeSecond(await bytes(okOrThrow(r))), outage: header(r, "Outage") === "1" };
+      return { ...decodeSecond(await bytes(okOrThrow(r))), outage: header(r, "Outage") === "1" };
     },
 
     async board() {

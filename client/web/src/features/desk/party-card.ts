@@ -1,9 +1,10 @@
 // One party's card: a picture of only their tiles, facts about them, and a tick box.
 // A small party also has a card for each of its people.
 
-import { agoWords, h, setText, t, userWords } from "../../app.js";
+import { h, setText, t, userWords } from "../../app.js";
 import { keepDrawn } from "../../engine/canvas.ts";
 import type { Party } from "../../protocol/api.gen.ts";
+import { agoWords } from "../placements/words.ts";
 import type { Desk } from "./desk.ts";
 import { personCards, type PersonCard } from "./person-card.ts";
 

@@ -1,8 +1,9 @@
 // The pictures of the people whom an action would hit. The moderator can leave anybody out.
 // Every step that bans several people has this part, and cannot be confirmed before it has been on screen.
 
-import { agoWords, h, setText, t } from "../../app.js";
+import { h, setText, t } from "../../app.js";
 import type { PersonPicture, Rect } from "../../protocol/api.gen.ts";
+import { agoWords } from "../placements/words.ts";
 import type { Desk } from "./desk.ts";
 import { personCards, type PersonCard } from "./person-card.ts";
 import type { Scope } from "./scope.ts";

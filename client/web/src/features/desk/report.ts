@@ -1,8 +1,9 @@
 // One report: a picture of the reported thing, the players' words, and the buttons that deal with it.
 
-import { agoWords, h, t, url, userWords } from "../../app.js";
+import { h, t, url, userWords } from "../../app.js";
 import type { GroupDetails, Report } from "../../protocol/api.gen.ts";
 import { clamp } from "../../protocol/grid.ts";
+import { agoWords } from "../placements/words.ts";
 import { confirmUserRollback } from "./area-tab.ts";
 import { confirmBan } from "./bans.ts";
 import { dismissButton, reportersOf } from "./close-report.ts";

@@ -1,12 +1,13 @@
 // One card with two views. "Welcome back" sums up what became of the player's tiles. "My tiles" lists and maps them.
 
-import { addTexts, agoWords, element, h, Refused, serverNow, t } from "../../app.js";
+import { addTexts, element, h, Refused, serverNow, t } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { MyTilesHost, TemplateProgress } from "../../page/features.ts";
 import type { Scores } from "../../protocol/api.gen.ts";
 import type { Point } from "../../protocol/grid.ts";
 import { watchUser } from "../account/watch-user.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
+import { agoWords } from "../placements/words.ts";
 import { Loader } from "./loader.ts";
 import { drawMap, extentOf } from "./map.ts";
 import { markUncounted, type OwnTile, type TileState } from "./tally.ts";

@@ -1,8 +1,9 @@
 // What the node says about one placement.
 
-import { fetchHistory, problem, url } from "../../app.js";
+import { problem, url } from "../../app.js";
 import { REVALIDATE } from "../../engine/http.ts";
 import type { GroupLabel } from "../../protocol/api.gen.ts";
+import { fetchHistory } from "../placements/history.ts";
 
 /** Who placed a tile, and when. */
 export interface TileDetails {

@@ -1,14 +1,13 @@
 // The part of a tile's card that comes from the node: who placed the tile and for which group, and its earlier
 // placements. page/board/tile-card.ts has the rest of the card.
 
-import {
-  addTexts, agoWords, element, h, hiddenWords, serverNow, setText, t, timeWords, userWords,
-} from "../../app.js";
+import { addTexts, element, h, serverNow, setText, t, userWords } from "../../app.js";
 import { AnswerOrder } from "../../engine/answer-order.ts";
 import type { Palette } from "../../page/board/palette.ts";
 import type { TileCardEvents } from "../../page/board/tile-card.ts";
 import { chunkOf, tileIndex, type Point } from "../../protocol/grid.ts";
 import type { Tiles } from "../../protocol/wire.ts";
+import { agoWords, hiddenWords, timeWords } from "../placements/words.ts";
 import { fetchTile, fetchTileHistory, type TileDetails } from "./details.ts";
 import { recheckMs } from "./recheck.ts";
 import texts from "./texts.json";

@@ -1,7 +1,7 @@
 // Fetches the placements of one user.
 
-import { fetchHistory } from "../../app.js";
 import type { UserTile } from "../../page/base/api.ts";
+import { fetchHistory } from "../placements/history.ts";
 
 /** One page of a user's placements, newest first. next is the cursor of the next page, or "". */
 export interface UserPage {

@@ -1,8 +1,6 @@
 // The card that lists one user's placements, newest first, and outlines them on the board.
 
-import {
-  addTexts, agoWords, element, h, hiddenWords, Refused, serverNow, setText, t, timeWords, userWords,
-} from "../../app.js";
+import { addTexts, element, h, Refused, serverNow, setText, t, userWords } from "../../app.js";
 import type { UserTile } from "../../page/base/api.ts";
 import type { Palette } from "../../page/board/palette.ts";
 import type { RemoteSession } from "../../page/board/remote.ts";
@@ -10,6 +8,7 @@ import type { Stage } from "../../page/board/stage.ts";
 import type { PageParts } from "../../page/features.ts";
 import type { Point } from "../../protocol/grid.ts";
 import { recheckMs } from "../tile-story/recheck.ts";
+import { agoWords, hiddenWords, timeWords } from "../placements/words.ts";
 import { fetchUserHistory, isCurrentName } from "./api.ts";
 import texts from "./texts.json";
 

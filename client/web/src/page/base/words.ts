@@ -132,11 +132,6 @@ export function timerAnnouncement(beforeMs: number, leftMs: number): string {
   return passed === undefined ? "" : t("timer.spoken", { n: passed });
 }
 
-/** Formats a date and time. */
-export function timeWords(unixMs: number): string {
-  return new Date(unixMs).toLocaleString(dateLocale(spoken()));
-}
-
 /** Formats a time of day, with the date unless it is today. */
 export function momentWords(unixMs: number, nowMs: number): string {
   const today = new Date(unixMs).toDateString() === new Date(nowMs).toDateString();
@@ -156,16 +151,6 @@ export function leftWords(ms: number): string {
   return parts.slice(first, first + 2).filter(([n]) => n > 0).map(([n, unit]) => of(n, unit)).join(" ");
 }
 
-/** "3 minutes ago". */
-export function agoWords(ms: number): string {
-  const s = Math.max(0, ms / 1000);
-  const format = new Intl.RelativeTimeFormat(spoken(), { numeric: "auto" });
-  if (s < 45) return t("ago.now");
-  if (s < 45 * 60) return format.format(-Math.round(s / 60), "minute");
-  if (s < 22 * 3600) return format.format(-Math.round(s / 3600), "hour");
-  return format.format(-Math.round(s / 86400), "day");
-}
-
 /** Returns a name as people read it: the names that the server gives are translated. Requests need the original. */
 export function userWords(user: string): string {
   if (isErased(user)) return t("account.former", { part: user.slice(ERASED.length) });
@@ -175,11 +160,6 @@ export function userWords(user: string): string {
 /** Whether the user has chosen a name. */
 export function isNamed(user: string): boolean {
   return user !== "" && !isAnonymous(user);
-}
-
-/** Marks the description of a placement that only the staff sees. */
-export function hiddenWords(what: string, hidden = false): string {
-  return hidden ? t("tile.hidden", { what }) : what;
 }
 
 /** The body of an error response (RFC 9457). */
