@@ -19,6 +19,7 @@ export type FeatureExports = Checked<{
   minimap: typeof import("../src/features/minimap/index.ts");
   "my-tiles": typeof import("../src/features/my-tiles/index.ts");
   offers: typeof import("../src/features/offers/index.ts");
+  overview: typeof import("../src/features/overview/index.ts");
   rankings: typeof import("../src/features/rankings/index.ts");
   report: typeof import("../src/features/report/index.ts");
   "saved-board": typeof import("../src/features/saved-board/index.ts");

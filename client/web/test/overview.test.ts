@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Overview, OVERVIEW_EVERY_MS } from "../src/page/board/overview.ts";
+import { Overview, OVERVIEW_EVERY_MS } from "../src/features/overview/overview.ts";
 import { flushPromises, TestClock, testWithClockFaults } from "./support.ts";
 
 test("the overview retries after a failure, refreshes only while visible, and drops late images", async () => {

@@ -53,6 +53,7 @@ export interface Features {
   minimap: { Minimap: new (stage: Stage) => MinimapView };
   "my-tiles": { MyTiles: new (host: MyTilesHost) => MyTilesCard };
   offers: { makeOffer(occasion: Occasion): void };
+  overview: { Overviews: new (stage: Stage) => { show(overview: boolean, heat: boolean): void } };
   rankings: { openRankings(page: PageParts): void };
   report: { openReport(tile: Point, ui: UI): void };
   "saved-board": {

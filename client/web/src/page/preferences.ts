@@ -1,21 +1,17 @@
 // Applies the player's preferences to the page, and saves them. The feature "settings" has their dialog.
 
-import { browserClock } from "../engine/clock.ts";
-import { HEAT_CELL } from "../engine/heat.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
-import { fetchPicture } from "./base/api.ts";
 import { asPainted } from "./base/colours.ts";
 import { t } from "./base/i18n.ts";
 import { loadChosenLanguage } from "./base/language.ts";
 import { changePrefs, followPrefs, type Prefs } from "./base/prefs.ts";
 import { isStream } from "./board/address.ts";
-import { Overview } from "./board/overview.ts";
 import { loadFeature, type Features, type MinimapView, type PageParts, type SettingsHost } from "./features.ts";
 
 /** The minimap stays hidden until the view is this many times closer than that of the whole board. */
 const MINIMAP_ZOOM_FACTOR = 1.3;
-/** The wait after the minimap has failed to load. */
-const MINIMAP_RETRY_MS = 3000;
+/** The wait after the minimap or the overview has failed to load. */
+const RETRY_MS = 3000;
 
 export class Preferences implements SettingsHost {
   readonly prefs: Prefs;
@@ -23,9 +19,7 @@ export class Preferences implements SettingsHost {
   readonly #relabel: () => void;
   #minimap: MinimapView | undefined; // loads when the player first zooms in
   #minimapRequested = false;
-  // A huge board gets its overview and its heat map as pictures from the node.
-  readonly #overview = this.#poll("overview", "overview.png", () => true);
-  readonly #farHeat = this.#poll("farHeat", `heat.png?minutes=1&shrink=${HEAT_CELL}`, () => !this.#page.stage.closeEnough);
+  #overviews: InstanceType<Features["overview"]["Overviews"]> | undefined; // loads for a huge board
   #feature: Features["settings"] | undefined;
   #huge = false;
   #snapshotShown = false; // a past or saved board is shown
@@ -46,8 +40,7 @@ export class Preferences implements SettingsHost {
   /** Takes the board's settings. */
   setSettings(s: Settings): void {
     this.#huge = !sentWhole(s);
-    this.#overview.setEnabled(this.#huge);
-    this.#applyHeat();
+    this.#applyPictures();
   }
 
   /** Call this when the stage switches between a snapshot and the live board. */
@@ -68,7 +61,7 @@ export class Preferences implements SettingsHost {
     loadFeature("minimap").then(({ Minimap }) => {
       this.#minimap = new Minimap(stage);
       stage.draw();
-    }, () => setTimeout(() => (this.#minimapRequested = false), MINIMAP_RETRY_MS));
+    }, () => setTimeout(() => (this.#minimapRequested = false), RETRY_MS));
   }
 
   /** Toggles a preference from its keyboard shortcut. */
@@ -107,33 +100,23 @@ export class Preferences implements SettingsHost {
     }, () => {});
   }
 
-  /** Returns what keeps a picture of the scene current, while the page is visible. */
-  #poll(name: "overview" | "farHeat", path: string, wanted: () => boolean): Overview {
-    return new Overview({
-      fetch: () => fetchPicture(path),
-      after: (ms, fn) => browserClock.after(ms, fn),
-      wanted: () => !document.hidden && wanted(),
-      show: (picture) => {
-        const { renderer } = this.#page.stage;
-        const before = renderer.scene[name];
-        renderer.scene[name] = picture;
-        renderer.draw(); // the painter must release the old image before it is closed
-        before?.close();
-      },
-    });
-  }
-
-  #applyHeat(): void {
+  /** Shows or hides the heat map. A huge board gets it, and its overview, as pictures from the node. */
+  #applyPictures(): void {
     const on = this.prefs.heat && !this.#snapshotShown;
     this.#page.stage.renderer.scene.heat = on;
-    this.#farHeat.setEnabled(on && this.#huge);
+    this.#overviews?.show(this.#huge, on && this.#huge);
+    if (!this.#huge || this.#overviews) return;
+    loadFeature("overview").then(({ Overviews }) => {
+      this.#overviews ??= new Overviews(this.#page.stage);
+      this.#applyPictures();
+    }, () => setTimeout(() => this.#applyPictures(), RETRY_MS));
   }
 
   #apply(): void {
     const { stage, palette } = this.#page;
     const p = this.prefs;
     this.#loadFeature();
-    this.#applyHeat();
+    this.#applyPictures();
     stage.renderer.scene.grid = p.grid && !isStream(location.href);
     stage.renderer.scene.symbols = p.symbols;
     const recolour = this.#feature?.recolourings.get(p.colours) ?? asPainted;

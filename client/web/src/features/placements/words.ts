@@ -1,7 +1,10 @@
 // Says when a placement was made, and whether it is public.
 
-import { spoken, t } from "../../app.js";
+import { addTexts, spoken, t } from "../../app.js";
 import { dateLocale } from "../../page/base/time.ts";
+import texts from "./texts.json";
+
+addTexts(texts);
 
 /** Formats a date and time. */
 export function timeWords(unixMs: number): string {

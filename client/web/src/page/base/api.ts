@@ -33,12 +33,6 @@ export async function request(path: string, init?: RequestInit): Promise<Respons
   return r;
 }
 
-/** Fetches a picture of the board, revalidating any cached copy. */
-export async function fetchPicture(path: string): Promise<ImageBitmap> {
-  const r = await request(path, REVALIDATE);
-  return createImageBitmap(await r.blob());
-}
-
 /** Public server information that is not part of the board's settings. */
 export interface Config {
   readonly auth: string; // how people sign in: open, invite, accounts, jwt, proxy
