@@ -317,7 +317,7 @@ func (f *fakeSystem) Readiness() board.Readiness { return f.ready }
 func (*fakeSystem) Cluster(context.Context) board.ClusterReport { return board.ClusterReport{} }
 
 func (*fakeSystem) PlanBalance(context.Context, board.ClusterReport) (board.BalancePlan, error) {
-	return board.BalancePlan{}, nil
+	return board.BalancePlan{Changes: []board.RegionChange{}, Nodes: []board.NodeLoad{}}, nil
 }
 
 func (f *fakeSystem) AwaitCurrent(_ context.Context, needed duty.Set) bool {

@@ -93,7 +93,10 @@ func TestEachListedGuestGetsANameOfTheirOwn(t *testing.T) {
 	}
 	wantGuests := func(text, want string) {
 		t.Helper()
-		var guests []roster.ListedGuest
+		var guests []struct {
+			Listed, Name string
+			Invited      bool
+		}
 		if decodeOK(t, parse(text), &guests); fmt.Sprint(guests) != want {
 			t.Errorf("%s: got %v, want %s", text, guests, want)
 		}

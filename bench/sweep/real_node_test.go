@@ -21,6 +21,8 @@ var excusedCommands = map[string]string{
 	"placed delete-backup":            "it needs a continuous backup, and its work depends on the bucket",
 	"placed revive":                   "it only takes back the mark of a board that has moved to another store",
 	"placed test-webhooks":            "it sends one message to each webhook, and reads no board",
+	"placed ctl region split":         "it cannot be repeated, and stores the settings as placed ctl region size does",
+	"placed ctl region merge":         "it cannot be repeated, and stores the settings as placed ctl region size does",
 	"placed ctl cluster join-command": "it needs a cluster, and reads no board",
 }
 
