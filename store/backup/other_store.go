@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/placed-board/placed/internal/diskspace"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/internal/scratch"
 	"github.com/placed-board/placed/store"
@@ -67,7 +68,7 @@ func (s Source) Files(ctx context.Context, meta store.Meta) (_ []store.BackupFil
 	config.CacheBytes = copyCacheBytes
 	config.Exit = func(int) {} // a failed disk ends the backup, but not the node
 	// Load checks the space too, but Create would wait for it, and so keep the node from stopping.
-	if free, err := pebble.Free(dir); err == nil && free < uint64(config.MinFreeBytes) {
+	if free, err := diskspace.Free(dir); err == nil && free < uint64(config.MinFreeBytes) {
 		full := fmt.Errorf("%w: the disk of %s has only %d MiB free for a temporary copy of the board",
 			store.ErrFull, s.DataDir.Dir, free>>20)
 		return nil, nil, errors.Join(full, removeDir())

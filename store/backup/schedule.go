@@ -19,9 +19,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/internal/diskspace"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 const (
@@ -149,7 +149,7 @@ func (s *Schedule) epoch() string { return fmt.Sprintf("%016x", s.config.Epoch) 
 
 // checkReserve returns store.ErrFull if the backups' disk has less than reserveBytes free.
 func (s *Schedule) checkReserve() error {
-	if free, err := pebble.Free(s.config.Dir); err == nil && free < reserveBytes {
+	if free, err := diskspace.Free(s.config.Dir); err == nil && free < reserveBytes {
 		return fmt.Errorf("%w: the disk of %s has %d MiB free, and a backup leaves %d MiB for the board. Free some space, or choose another --backup-dir",
 			store.ErrFull, s.config.Dir, free>>20, reserveBytes>>20)
 	}

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 
+	"github.com/placed-board/placed/internal/diskspace"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/pebble"
 )
@@ -49,7 +50,7 @@ func (d DataDir) Unpack(
 
 // CheckSpace returns store.ErrFull if the disk has no space for the files of a backup.
 func (d DataDir) CheckSpace(m *Manifest) error {
-	free, err := pebble.Free(d.Dir)
+	free, err := diskspace.Free(d.Dir)
 	if err == nil && free < uint64(m.Bytes()) {
 		return fmt.Errorf("%w: %d MiB are needed, %d MiB are free", store.ErrFull, m.Bytes()>>20, free>>20)
 	}

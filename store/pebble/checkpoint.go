@@ -150,9 +150,3 @@ func isLog(name string) bool { return strings.HasSuffix(name, ".log") }
 
 // Lock locks a directory until the result is closed, or returns store.ErrLocked.
 func Lock(dir string) (*engine.Lock, error) { return lockDir(vfs.Default, dir) }
-
-// Free returns the free bytes on a directory's disk, or an error if the system does not report them.
-func Free(dir string) (uint64, error) {
-	usage, err := vfs.Default.GetDiskUsage(dir)
-	return usage.AvailBytes, err
-}

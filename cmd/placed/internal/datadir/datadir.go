@@ -10,6 +10,7 @@ import (
 	"os"
 
 	"github.com/placed-board/placed/app/restore"
+	"github.com/placed-board/placed/internal/diskspace"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
@@ -130,7 +131,7 @@ func OpenQuietly(dataDir string, stderr io.Writer) (*Store, error) {
 
 // OpenForBackup is like OpenQuietly, but opens the board read-only if its disk is nearly full.
 func OpenForBackup(dataDir string, stderr io.Writer) (*Store, error) {
-	free, err := pebble.Free(dataDir)
+	free, err := diskspace.Free(dataDir)
 	nearlyFull := err == nil && free < uint64(pebble.DefaultConfig(dataDir).MinFreeBytes)
 	return open(dataDir, memlimit.FromCgroup(os.DirFS("/")), 0, QuietLog(stderr), nearlyFull)
 }

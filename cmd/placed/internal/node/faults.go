@@ -12,7 +12,6 @@ import (
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup/replica"
-	"github.com/placed-board/placed/store/pebble"
 )
 
 const (
@@ -46,7 +45,7 @@ func (n *Node) localFaults() []board.Fault {
 func (n *Node) diskChecker() worker.Worker {
 	var fullAt time.Time
 	return worker.Worker{Name: "disk", Every: diskCheckEvery, Round: func(context.Context) error {
-		free, err := pebble.Free(n.config.DataDir)
+		free, err := diskspace.Free(n.config.DataDir)
 		shortage := n.disk.copyShortage.Load()
 		if err == nil && free < freeBytesMin || shortage != nil && !shortage.IsRelieved() {
 			fullAt = time.Now()

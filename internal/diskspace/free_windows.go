@@ -1,0 +1,14 @@
+package diskspace
+
+import "golang.org/x/sys/windows"
+
+// Free returns the bytes that this user may still write to a directory's disk.
+func Free(dir string) (uint64, error) {
+	path, err := windows.UTF16PtrFromString(dir)
+	if err != nil {
+		return 0, err
+	}
+	var free uint64
+	err = windows.GetDiskFreeSpaceEx(path, &free, nil, nil)
+	return free, err
+}
