@@ -19,5 +19,7 @@ for (const time of document.querySelectorAll("time")) {
 // The node may need minutes to make an event's pictures.
 const RETRY_MS = 10_000;
 setInterval(() => {
+  // In an address with a fragment, the Refresh header only jumps to the fragment.
+  if (location.href.includes("#") && document.querySelector('[data-t="archive.wait"]')) location.reload();
   for (const image of document.images) if (image.complete && image.naturalWidth === 0) image.setAttribute("src", image.src);
 }, RETRY_MS);
