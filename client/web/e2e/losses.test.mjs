@@ -40,7 +40,7 @@ check("Sign out asks until the player has copied their link", async () => {
   await signedInAs(player, "anon-");
 });
 
-check("a link asks before it abandons anonymous tiles, and open panels then drop them", async () => {
+check("a code or a link asks before it abandons anonymous tiles, and open panels then drop them", async () => {
   const [card] = await adminApi("invites", "POST", { names: [THAI] });
   await player.setViewportSize(DESKTOP.viewport);
   await placeTile(20);
@@ -48,6 +48,11 @@ check("a link asks before it abandons anonymous tiles, and open panels then drop
   await player.waitForSelector("#mine li");
   await player.click("#rankings-open");
   await waitText(player, "#rankings-own", "You");
+  await player.click("#account");
+  await player.fill("#name", card.code);
+  await player.click("#sign-in-submit");
+  await waitDialogText(player, "but are no longer yours");
+  await player.keyboard.press("Escape");
   await followLink(player, new URL(card.link).hash);
   await waitDialogText(player, "but are no longer yours");
   await player.click("#sign-in-submit");

@@ -138,7 +138,10 @@ class Steps {
     const roomRow = roomField(outside && room);
     const submit = async () => {
       const code = roomRow.querySelector("input")!.value;
-      if (lettersOf(code).length >= CARD_CODE_LENGTH) return this.#useCard(code);
+      const card = lettersOf(code).length >= CARD_CODE_LENGTH ? code : "";
+      const isCard = card !== "" || isWrittenAsCardCode(name.value());
+      if (isCard && this.#hasAnonymousTiles) return this.#typeCard(card || name.value()); // that step says what is lost
+      if (card !== "") return this.#useCard(card);
       if (await this.#tryAsCard(name.value())) return;
       return outside ? this.#enterAs(name.value()) : this.#takeName(name.value());
     };

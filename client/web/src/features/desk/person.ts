@@ -43,7 +43,11 @@ export function confirmErase(desk: Desk, name: string): void {
   };
   desk.openStep({
     title: question(t("desk.eraseTitle", { user: userWords(name) })),
-    body: [h("p", {}, t("desk.eraseEffect")), desk.settings.sign_in === "accounts" ? h("p", {}, t("desk.eraseAccount")) : ""],
+    body: [
+      h("p", {}, t("desk.eraseEffect")),
+      isAnonymous(name) ? "" : h("p", {}, t("desk.eraseGroups")),
+      desk.settings.sign_in === "accounts" ? h("p", {}, t("desk.eraseAccount")) : "",
+    ],
     action: { label: t("desk.erase"), variant: "danger", run },
   });
 }
