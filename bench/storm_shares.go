@@ -54,11 +54,8 @@ func placementsByNode(
 		}
 	}
 	for _, region := range regions {
-		rect := region.Rect
-		for y := rect.Y; y < rect.Y+rect.Height; y += board.BlockSize {
-			for x := rect.X; x < rect.X+rect.Width; x += board.BlockSize {
-				byNode[region.Owner] += accepted[board.Point{X: x, Y: y}.Block()]
-			}
+		for block := range region.Rect.Blocks() {
+			byNode[region.Owner] += accepted[block]
 		}
 	}
 	return byNode
