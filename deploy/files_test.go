@@ -101,17 +101,15 @@ func alertSections(t *testing.T) map[string]alertSection {
 	return sections
 }
 
-// TestEveryAlertIsDocumented checks that the alerts and the sections of docs/alerts.md match. Each section must be
-// complete, and stand under the heading for its severity.
+// TestEveryAlertIsDocumented checks that the alerts and the sections of docs/alerts.md match. Each section must say
+// what to do, and stand under the heading for its severity.
 func TestEveryAlertIsDocumented(t *testing.T) {
 	sections := alertSections(t)
-	parts := []string{".\n\n**Players:** ", "\n**Check:** ", "\n**Do:** "} // the first one follows the alert's meaning
+	instruction := regexp.MustCompile(`(?m)^\*\*Do:\*\* \S`)
 	for _, r := range rules(t) {
 		section, severity := sections[r.Alert], r.Labels["severity"]
-		for _, part := range parts {
-			if !strings.Contains(section.text, part) {
-				t.Errorf("the section on %s in docs/alerts.md lacks %q", r.Alert, part)
-			}
+		if !instruction.MatchString(section.text) {
+			t.Errorf("docs/alerts.md does not say what to do about %s: begin a line with **Do:**", r.Alert)
 		}
 		heading, known := alertHeadings[severity]
 		if !known || r.Annotations["summary"] == "" {

@@ -1,4 +1,4 @@
-# Alerts of placed. Each has a section in docs/alerts.md: what it means, whether players suffer, what to do.
+# Alerts of placed. The summary says what is wrong, and a section in docs/alerts.md says what to do.
 # severity: page wakes somebody, ticket waits for the morning. Everything assumes that the job is called placed.
 # Scrape at least every 30 seconds.
 #
