@@ -15,9 +15,10 @@ import (
 type audience uint8
 
 const (
-	everybody    audience = iota
-	signedInOnly          // an anonymous visitor counts only if they have given the room code
-	namedOnly             // signed in, and not anonymous
+	unknown audience = iota // no check covers the open sessions
+	everybody
+	signedInOnly // an anonymous visitor counts only if they have given the room code
+	namedOnly    // signed in, and not anonymous
 	nobody
 )
 
@@ -40,7 +41,7 @@ type accessChecked struct {
 
 // frameGate remembers whether the open sessions have been checked.
 type frameGate struct {
-	checkedFor audience // the audience when the newest check began
+	checkedFor audience // the audience when the newest check began, or unknown
 	checking   bool     // that check is still running
 }
 
@@ -52,14 +53,16 @@ func (a *feedActor) mayMakeFrame() bool {
 	case duties.SendsViewersAway():
 		allowed = nobody
 	case !duties.Has(duty.ShowTiles) || a.peers.HaveNewerSettings():
-		a.gate.checkedFor = everybody // access may change while the node is late
+		a.gate.checkedFor = unknown // access may change while the node is late
 		return false
 	default:
 		allowed = audienceOf(a.node.Settings())
 	}
 	if !a.gate.checking && allowed != a.gate.checkedFor {
 		a.gate.checkedFor = allowed
-		a.startAccessCheck()
+		if allowed != everybody {
+			a.startAccessCheck()
+		}
 	}
 	return !a.gate.checking
 }
@@ -68,7 +71,7 @@ func (a *feedActor) mayMakeFrame() bool {
 // sign-in may read the store.
 func (a *feedActor) startAccessCheck() {
 	check := a.node.CheckAccess.Load()
-	if check == nil || a.gate.checkedFor == everybody {
+	if check == nil {
 		return
 	}
 	a.gate.checking = true
