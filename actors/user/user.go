@@ -39,7 +39,6 @@ type User struct {
 	loaded            bool // row is valid
 	rowRequested      bool // RequestRow was sent, and the row has not arrived yet
 	wantsFreshRow     bool // a refusal waits for the row, so the row must come from the store
-	rowIsFresh        bool // set while serveAll serves a request that arrived before the read of the row began
 	waitingBeforeRead int  // how many of the waitingRequests arrived before the read of the row began
 	row               store.UserRow
 	placing           *placing  // nil if no placement is unfinished
@@ -86,7 +85,8 @@ func (u *User) Receive(wallMs int64, message Message) []Effect {
 	switch m := message.(type) {
 	case PlaceTile, SetBan, RegisterSession:
 		if u.loaded {
-			u.serve(wallMs, m)
+			const rowIsFresh = false // the row was read before this request arrived
+			u.serve(wallMs, m, rowIsFresh)
 		} else {
 			u.waitForRow(m)
 		}
@@ -139,11 +139,11 @@ func (u *User) checkIdle(wallMs int64, m CheckIdle) {
 	})
 }
 
-// serve handles a request once the row is loaded.
-func (u *User) serve(wallMs int64, m Message) {
+// serve handles a request once the row is loaded. rowIsFresh says that the store was read after the request arrived.
+func (u *User) serve(wallMs int64, m Message, rowIsFresh bool) {
 	switch m := m.(type) {
 	case PlaceTile:
-		u.place(wallMs, m)
+		u.place(wallMs, m, rowIsFresh)
 	case RegisterSession:
 		u.addSession(m.Session)
 		u.emit(TellStatus{To: m.Session, Status: u.status(wallMs, m.Rules)})
@@ -180,7 +180,7 @@ func (u *User) addSession(s SessionRef) {
 //
 // Turns count from 1. A request with Turn 0 names no turn: it takes the next one, and only its nonce identifies a
 // retry. A row with Turn 0 belongs to a user who has never placed.
-func (u *User) place(wallMs int64, m PlaceTile) {
+func (u *User) place(wallMs int64, m PlaceTile, rowIsFresh bool) {
 	r := m.Request
 	if p := u.placing; p != nil && isRetry(r, p.turn, p.nonce) {
 		u.joinPlacing(wallMs, m)
@@ -197,8 +197,8 @@ func (u *User) place(wallMs int64, m PlaceTile) {
 		u.beginPlacing(m)
 	case code == board.CodeBusy && u.mayWaitForInherited():
 		u.waitingRequests = append(u.waitingRequests, m) // for serveWaitingForInherited
-	case needsFreshRow(code) && u.rowMayBeOutdated():
-		// The row is not fresh: it was read before this request arrived, and another node may have changed it since.
+	case needsFreshRow(code) && !rowIsFresh && u.node.Shared:
+		// Other nodes commit to the same store, and may have changed the row before this request arrived.
 		u.rereadRowOrAnswerBusy(m)
 	default:
 		u.answer(m.ReplyTo, u.refusal(r, code, wait))

@@ -24,10 +24,6 @@ func (u *User) waitForRow(m Message) {
 	}
 }
 
-// rowMayBeOutdated reports whether the row may lack what another node committed before the current request arrived.
-// That can happen only if other nodes commit to the same store (node.Shared).
-func (u *User) rowMayBeOutdated() bool { return u.node.Shared && !u.rowIsFresh }
-
 // rereadRowOrAnswerBusy puts off a request until the row has been read again.
 // While a placement or a ban is unfinished, the request gets "busy" instead.
 func (u *User) rereadRowOrAnswerBusy(m PlaceTile) {
@@ -98,14 +94,13 @@ func (u *User) serveWaitingForInherited(wallMs int64, rules *partition.Rules) {
 // For those requests the row is fresh, so they can be refused without another read.
 func (u *User) serveAll(wallMs int64, waiting []Message, beforeRead int, rules *partition.Rules) {
 	for i, w := range waiting {
-		u.rowIsFresh = i < beforeRead
+		rowIsFresh := i < beforeRead
 		if u.loaded { // an earlier request may have started another read
-			u.serve(wallMs, withRules(w, rules))
+			u.serve(wallMs, withRules(w, rules), rowIsFresh)
 		} else {
 			u.waitForRow(w)
 		}
 	}
-	u.rowIsFresh = false
 }
 
 // reload forgets the row, which may be outdated. An unfinished placement and unfinished bans get the answer "unknown",
