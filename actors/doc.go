@@ -5,7 +5,7 @@
 // the cores in subpackages:
 //
 //	user_actor.go        user.User               one person's cooldown
-//	shard_actor.go       user.Shard              the parent of user actors, with their outbox
+//	shard_actor.go       shard.Shard              the parent of user actors, with their outbox
 //	region_actor.go      region.Block            the order of placements
 //	feed_actor.go        feed.Feed, feed.Fanout  encodes the board's changes as frames
 //	subscriber_actor.go  feed.Subscriber         writes frames to sessions

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/store/mem"
 )
 
-// A placement whose block cannot commit is sent again every user.ResendMs, and each time is counted.
+// A placement whose block cannot commit is sent again every shard.ResendMs, and each time is counted.
 func TestResendsAreCounted(t *testing.T) {
 	st := mem.New()
 	withNode(t, st, nil, func(n *testNode) {

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store/mem"
@@ -195,7 +195,7 @@ func (m *rollbackModel) check(t *rapid.T) {
 
 // readHistories compares the public details and histories with the layers that count.
 func (m *rollbackModel) readHistories(t *rapid.T) {
-	<-time.After(2 * user.RemovalDelayMs * time.Millisecond) // users' histories and the node's rule are current by then
+	<-time.After(2 * shard.RemovalDelayMs * time.Millisecond) // users' histories and the node's rule are current by then
 	type item struct {
 		at   board.Point
 		user board.UserID

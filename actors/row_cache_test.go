@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store"
@@ -36,8 +36,8 @@ func storeReturningPlayers(data *mem.Data, shard, count int) (players []board.Us
 func TestClusterPlacesWithoutReadingRows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newTestNet()
-		const shard = 3
-		returning := storeReturningPlayers(net.store, shard, 2*user.ScanPageRows+10) // three pages
+		const index = 3
+		returning := storeReturningPlayers(net.store, index, 2*shard.ScanPageRows+10) // three pages
 		var reads atomic.Int64
 		var members []*member
 		for _, address := range []string{"a:1", "b:1", "c:1"} {
@@ -71,7 +71,7 @@ func TestClusterPlacesWithoutReadingRows(t *testing.T) {
 				t.Errorf("round %d: %d reads of rows, want 0", round, got)
 			}
 			for i, m := range members {
-				if m.node.router.OwnsShard(shard) {
+				if m.node.router.OwnsShard(index) {
 					m.kill()
 					members = append(members[:i], members[i+1:]...)
 					break

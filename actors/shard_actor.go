@@ -10,17 +10,18 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
 
-// shardActor is the shell around user.Shard: it passes messages to that core, and carries out the core's effects. It is
+// shardActor is the shell around shard.Shard: it passes messages to that core, and carries out the core's effects. It is
 // the parent of the user actors.
 type shardActor struct {
 	*shells
 	index int
-	core  *user.Shard
+	core  *shard.Shard
 	users map[board.UserID]*child
 	// parked holds the sessions of users who have no actor at the moment (see shard_children.go).
 	parked map[board.UserID]*parkedUser
@@ -31,7 +32,7 @@ type shardActor struct {
 	holdsSlot bool       // the core has a store slot, and has not used or dropped it yet
 
 	// Only the ops shard uses these (see shard_jobs.go).
-	jobRead user.ShardEffect // a NeedChunk or NeedPlan that has not been started yet, or nil
+	jobRead shard.Effect // a NeedChunk or NeedPlan that has not been started yet, or nil
 	// jobsAwaitSettings is a settings version, or 0 if there is no wait. jobRead waits until every user shard has
 	// reached this version, and has no pending placement from older settings.
 	jobsAwaitSettings uint64
@@ -47,15 +48,15 @@ func newShardActor(index int, s *shells) *shardActor {
 // Receive implements actor.Actor.
 func (a *shardActor) Receive(ctx actor.Context) {
 	wallMs, clockTrusted := a.node.Clock.Now()
-	if _, isTick := ctx.Message().(user.ShardTick); !isTick {
+	if _, isTick := ctx.Message().(shard.Tick); !isTick {
 		a.active.shards.record() // keeps the shards' timer at its fast rate
 	}
 	switch m := ctx.Message().(type) {
 	case *actor.Started:
-		a.core = user.NewShard(a.index, a.node.Self, a.node.Rules(), a.node.Env.Random, a.shardRowsMax)
+		a.core = shard.New(a.index, a.node.Self, a.node.Rules(), a.node.Env.Random, a.shardRowsMax)
 		a.generations[a.index].Store(a.core.Generation())
-		a.viewChanged(ctx, wallMs, user.ViewChanged{Owned: a.router.OwnsShard(a.index)})
-		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.ShardTick{}))
+		a.viewChanged(ctx, wallMs, shard.ViewChanged{Owned: a.router.OwnsShard(a.index)})
+		a.execute(ctx, wallMs, a.core.Receive(wallMs, shard.Tick{}))
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("shard").Inc()
 		if a.router.OwnsShard(a.index) {
@@ -66,7 +67,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		if a.holdsSlot {
 			a.store.ReleaseSlot()
 		}
-	case user.ViewChanged:
+	case shard.ViewChanged:
 		a.viewChanged(ctx, wallMs, m)
 	case router.ProcessResumed:
 		a.execute(ctx, wallMs, a.core.ProcessResumed(wallMs))
@@ -82,7 +83,7 @@ func (a *shardActor) Receive(ctx actor.Context) {
 	case user.Effect: // from one of the shard's users
 		a.updateHealth(ctx, wallMs, clockTrusted)
 		a.execute(ctx, wallMs, a.core.HandleUserRequest(wallMs, m))
-	case user.ShardTick:
+	case shard.Tick:
 		a.updateHealth(ctx, wallMs, clockTrusted)
 		a.sweepIdle(ctx, wallMs)
 		a.readForJob(ctx.Self())
@@ -90,11 +91,11 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		effects := a.core.Receive(wallMs, m)
 		a.node.Metrics.Resends.Add(float64(countSent(effects))) // whatever a tick sends is a resend
 		a.execute(ctx, wallMs, effects)
-	case user.ShardMessage:
-		if _, ok := m.(user.ShardSlotGranted); ok {
+	case shard.Message:
+		if _, ok := m.(shard.SlotGranted); ok {
 			a.holdsSlot = true
 		}
-		if _, ok := m.(user.StartJob); ok {
+		if _, ok := m.(shard.StartJob); ok {
 			a.jobsAwaitSettings = a.node.Rules().Version() // the job waits for placements made under older settings
 		}
 		a.updateHealth(ctx, wallMs, clockTrusted)
@@ -125,7 +126,7 @@ func (a *shardActor) routeToUser(ctx actor.Context, wallMs int64, m user.Address
 }
 
 // viewChanged tells the core of a membership change, and forgets the parked sessions of nodes that have left.
-func (a *shardActor) viewChanged(ctx actor.Context, wallMs int64, m user.ViewChanged) {
+func (a *shardActor) viewChanged(ctx actor.Context, wallMs int64, m shard.ViewChanged) {
 	a.jobsAwaitSettings = a.node.Rules().Version() // this node may now continue a job that another node began
 	a.execute(ctx, wallMs, a.core.ViewChanged(wallMs, m))
 	for userID := range a.parked {
@@ -142,10 +143,10 @@ func (a *shardActor) reportDelays() {
 }
 
 // countSent counts the placements that the effects send to regions.
-func countSent(effects []user.ShardEffect) int {
+func countSent(effects []shard.Effect) int {
 	n := 0
 	for _, effect := range effects {
-		if e, ok := effect.(user.SendPlacements); ok {
+		if e, ok := effect.(shard.SendPlacements); ok {
 			n += len(e.Message.Placements)
 		}
 	}
@@ -160,64 +161,64 @@ func (a *shardActor) updateHealth(ctx actor.Context, wallMs int64, clockTrusted 
 	}
 	if refusal != a.refusal {
 		a.refusal = refusal
-		a.execute(ctx, wallMs, a.core.Receive(wallMs, user.HealthChanged{Refusal: refusal}))
+		a.execute(ctx, wallMs, a.core.Receive(wallMs, shard.HealthChanged{Refusal: refusal}))
 	}
 }
 
 // execute carries out the core's effects.
-func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []user.ShardEffect) {
+func (a *shardActor) execute(ctx actor.Context, wallMs int64, effects []shard.Effect) {
 	self, env := ctx.Self(), a.node.Env
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case user.TellUser:
+		case shard.TellUser:
 			a.tell(ctx, wallMs, e.User, e.Message)
-		case user.TellUsers:
+		case shard.TellUsers:
 			a.tellAll(ctx, wallMs, e.Message)
 			if m, ok := e.Message.(user.Reload); ok {
 				a.generations[a.index].Store(m.Generation)
 				a.node.Metrics.Reloads.WithLabelValues("shard").Inc()
 			}
-		case user.SendPlacements:
+		case shard.SendPlacements:
 			a.router.ToBlock(e.Message.Block, region.ApplyPlacements(e.Message))
-		case user.LoadShard:
+		case shard.Load:
 			a.store.LoadShard(self, a.index, e.Generation)
-		case user.ReadRow:
+		case shard.ReadRow:
 			a.store.ReadRow(self, e.Generation, e.User)
-		case user.ScanRows:
+		case shard.ScanRows:
 			a.store.ScanRows(self, a.index, e)
-		case user.TakeShardSlot:
-			a.store.TakeSlot(func() { env.Send(self, user.ShardSlotGranted{}) })
-		case user.DropShardSlot:
+		case shard.TakeSlot:
+			a.store.TakeSlot(func() { env.Send(self, shard.SlotGranted{}) })
+		case shard.DropSlot:
 			a.holdsSlot = false
 			a.store.ReleaseSlot()
-		case user.MakeShardCommit:
+		case shard.MakeCommit:
 			if e.Removes {
 				a.crash(crashpoint.BeforeRemoval) // does nothing, except in crash tests
 			}
 			a.holdsSlot = false
 			attempt := e.Commit.Head.Attempt
 			a.store.Commit(e.Commit, func(r store.Result) {
-				env.Send(self, user.ShardCommitDone{Attempt: attempt, Result: r})
+				env.Send(self, shard.CommitDone{Attempt: attempt, Result: r})
 			})
-		case user.ForwardToWinner:
+		case shard.ForwardToWinner:
 			a.router.ToShardAt(e.Address, a.index, user.Addressed{User: e.User, Message: e.Message})
-		case user.ShardNeedsSettings:
+		case shard.NeedSettings:
 			a.router.NeedSettings(e.Version)
-		case user.StopUsers:
+		case shard.StopUsers:
 			for userID := range a.users {
 				a.stopUser(ctx, userID)
 			}
 			clear(a.parked)
-		case user.TellNewOwner:
+		case shard.TellNewOwner:
 			a.router.TellNewOwner(a.index)
-		case user.SettingsApplied:
+		case shard.SettingsApplied:
 			a.node.Shards.Set(envelope.ShardStatus{
 				Shard: e.Shard, Version: e.Version, PendingWithOldSettings: e.PendingWithOldSettings,
 			})
-		case user.NeedChunk, user.NeedPlan:
+		case shard.NeedChunk, shard.NeedPlan:
 			a.jobRead = e
 			a.readForJob(self)
-		case user.ReportProblem:
+		case shard.ReportProblem:
 			a.node.Metrics.Problems.Inc()
 			a.node.Log.Error("stored data could not be used", "what", e.What, "error", e.Err)
 		}

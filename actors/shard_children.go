@@ -10,6 +10,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
@@ -137,7 +138,7 @@ func (a *shardActor) stopIfIdle(ctx actor.Context, m user.IdleReply) {
 type parkedRow struct {
 	parked   *parkedUser
 	sessions []user.SessionRef
-	read     user.RowRead
+	read     shard.RowRead
 }
 
 // handleWithoutActor tries to handle a message without starting the user's actor, and reports whether it did. It parks
@@ -180,9 +181,9 @@ func (a *shardActor) readForParked(
 	ctx actor.Context, userID board.UserID, parked *parkedUser, sessions ...user.SessionRef,
 ) {
 	parked.reads++
-	wrap := func(read user.RowRead) any { return parkedRow{parked: parked, sessions: sessions, read: read} }
+	wrap := func(read shard.RowRead) any { return parkedRow{parked: parked, sessions: sessions, read: read} }
 	if row, cached := a.core.CachedRow(userID); cached {
-		ctx.Send(ctx.Self(), wrap(user.RowRead{Generation: a.core.Generation(), User: userID, Row: row}))
+		ctx.Send(ctx.Self(), wrap(shard.RowRead{Generation: a.core.Generation(), User: userID, Row: row}))
 		return
 	}
 	a.store.ReadRowForSession(ctx.Self(), a.core.Generation(), userID, wrap)

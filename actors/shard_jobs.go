@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 )
 
 // How the ops shard reads the board for its jobs.
@@ -15,7 +15,7 @@ import (
 // just before the change may still be on their way, and would land on the cleared area. So a job reads nothing until
 // the shards have settled: each shard uses the new settings, and has no pending placement from older settings.
 
-// readForJob starts the read in a.jobRead. If it is too early for the read, the next ShardTick tries again.
+// readForJob starts the read in a.jobRead. If it is too early for the read, the next shard.Tick tries again.
 func (a *shardActor) readForJob(self *actor.PID) {
 	if a.jobRead == nil {
 		return
@@ -27,17 +27,17 @@ func (a *shardActor) readForJob(self *actor.PID) {
 		a.jobsAwaitSettings = 0
 		a.settledMs = a.node.MonoMs()
 	}
-	if e, ok := a.jobRead.(user.NeedPlan); ok {
+	if e, ok := a.jobRead.(shard.NeedPlan); ok {
 		a.store.PlanChunk(self, e)
 	}
-	if e, ok := a.jobRead.(user.NeedChunk); ok {
+	if e, ok := a.jobRead.(shard.NeedChunk); ok {
 		if a.node.Loading.Count() > 0 {
 			return // the feed would report a chunk that is still loading as empty
 		}
 		if a.feedMayLag() {
 			return
 		}
-		reply := func(i region.ChunkImage) { a.node.Env.Send(self, user.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }
+		reply := func(i region.ChunkImage) { a.node.Env.Send(self, shard.ChunkRead{Chunk: i.Chunk, Tiles: i.Tiles}) }
 		a.router.ToFeed(feed.GetTiles{Chunk: e.Chunk, Reply: reply})
 	}
 	a.jobRead = nil

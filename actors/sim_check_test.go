@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -126,7 +126,7 @@ func (k *checker) shardApplied(c *store.Commit) {
 	if err != nil {
 		w.fail("I2", "%v: %v", c.Partition, err)
 	}
-	if len(state.Outbox) > user.ShardUnconfirmedMax {
+	if len(state.Outbox) > shard.UnconfirmedMax {
 		w.fail("I7", "%v: %d pending placements in the head", c.Partition, len(state.Outbox))
 	}
 	if state.LastAtMs < seen.state.LastAtMs || c.Head.Owner.SettingsVersion < seen.version {

@@ -11,6 +11,7 @@ import (
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 )
 
@@ -58,7 +59,7 @@ func (e simEnv) Send(to *actor.PID, message any) {
 		return
 	}
 	switch m := message.(type) {
-	case user.Addressed, region.ApplyPlacements, user.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.GetImages, feed.Answered, feed.StatusChanged, user.ChunkPlanned:
+	case user.Addressed, region.ApplyPlacements, shard.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.GetImages, feed.Answered, feed.StatusChanged, shard.ChunkPlanned:
 		if !n.arriving {
 			w.check.sent(m)
 			w.send("message", func() { a.mailbox.put(m) })
@@ -135,7 +136,7 @@ func (a *simActor) receive(m any) {
 	if place, ok := m.(user.PlaceTile); ok {
 		w.check.requestReceived(a, place.Request.Nonce)
 	}
-	if _, ok := m.(user.StartJob); ok {
+	if _, ok := m.(shard.StartJob); ok {
 		a.settingsAtJob = a.n.rules().Version()
 	}
 	a.shell.Receive(a)

@@ -6,6 +6,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
@@ -20,7 +21,7 @@ func (w *world) tickSome() {
 	}
 	switch w.rand.IntN(6) {
 	case 0:
-		w.pick(n.shards).mailbox.put(user.ShardTick{})
+		w.pick(n.shards).mailbox.put(shard.Tick{})
 	case 1:
 		if len(n.regions) > 0 {
 			w.pick(n.regions).receive(regionTick{})
@@ -104,7 +105,7 @@ func (w *world) crash(a *simActor) {
 	w.log("crash of %s, keeps its mailbox: %v", a.mailbox.name, keep)
 	a.mailbox.queue = slices.DeleteFunc(a.mailbox.queue, func(m any) bool {
 		switch m.(type) {
-		case user.ShardSlotGranted, region.SlotGranted, feed.WritePermitGranted, writePermitWanted, writePermitReturned:
+		case shard.SlotGranted, region.SlotGranted, feed.WritePermitGranted, writePermitWanted, writePermitReturned:
 			return false
 		}
 		return !keep

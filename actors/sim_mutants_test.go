@@ -8,7 +8,7 @@ import (
 
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot
 // cause it.
-var fullCommits = testmutant.Patch{"user/commit_builder.go", "b.shard.awaitingRemoval == 0", "OLD || MUTANT && len(b.shard.queue) > 0 && b.shard.random()%3 == 0"}
+var fullCommits = testmutant.Patch{"shard/commit_builder.go", "b.shard.awaitingRemoval == 0", "OLD || MUTANT && len(b.shard.queue) > 0 && b.shard.random()%3 == 0"}
 
 // mutants are bugs that the simulation must catch.
 var mutants = map[string][]testmutant.Patch{
@@ -18,32 +18,32 @@ var mutants = map[string][]testmutant.Patch{
 		"user/user.go", "u.emit(RequestPlacement{",
 		"if MUTANT { o := u.placing.unknown(); o.Verdict = board.VerdictCharged; u.answerAll(o) }; OLD",
 	}},
-	"checks not repeated at sealing":               {{"user/commit_builder.go", "return placement.check(", "if MUTANT { return board.CodeOK, 0 }; OLD"}},
-	"removal over a newer placement":               {fullCommits, {"user/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
-	"ban forgotten by a removal":                   {{"user/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
-	"shard clock runs backwards":                   {{"user/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
-	"stale row used":                               {{"user/shard_load.go", "row := &loaded.Row", "if MUTANT { s.tell(user, loaded); return }; OLD"}},
+	"checks not repeated at sealing":               {{"shard/commit_builder.go", "return placement.Check(", "if MUTANT { return board.CodeOK, 0 }; OLD"}},
+	"removal over a newer placement":               {fullCommits, {"shard/commit_builder.go", "entry.previous != nil", "!MUTANT && OLD"}},
+	"ban forgotten by a removal":                   {{"shard/commit_builder.go", "row.Ban = b.ban(entry.User, entry.ban)", "if MUTANT { entry.ban = store.Ban{} }; OLD"}},
+	"shard clock runs backwards":                   {{"shard/shard.go", "return max(wallMs, s.lastAtMs", "if MUTANT { return wallMs }; OLD"}},
+	"stale row used":                               {{"shard/load.go", "row := &loaded.Row", "if MUTANT { s.tell(userID, loaded); return }; OLD"}},
 	"retry without a turn refused from an old row": {{"user/user.go", "needsFreshRow(code) &&", "OLD !(MUTANT && r.Turn == 0 && code == board.CodeCooldown) &&"}},
 	"no allowance for another node's clock":        {{"user/rule.go", "if row.Node != node.ID", "OLD && !MUTANT"}},
 	"stale generation accepted": {
-		{"user/shard_load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
-		{"user/shard_load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
-		{"user/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
-		{"user/shard.go", "e.Generation != s.generation: // the user actor", "!MUTANT && OLD"},
+		{"shard/load.go", "m.Generation != s.generation || s.loaded", "!MUTANT && OLD"},
+		{"shard/load.go", "m.Generation != s.generation || !s.loaded", "!MUTANT && OLD"},
+		{"shard/shard.go", "e.Generation != s.generation {", "!MUTANT && OLD"},
+		{"shard/shard.go", "e.Generation != s.generation: // the user actor", "!MUTANT && OLD"},
 	},
-	"commits bypass the cache": {{"user/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
-	"evicted user has no row":  {{"user/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
+	"commits bypass the cache": {{"shard/shard.go", "s.cacheCommitted(sealed.rows)", "if !MUTANT { OLD }"}},
+	"evicted user has no row":  {{"shard/row_cache.go", "medianMs := times[", "if was := c.scan; MUTANT { defer func() { c.scan = was }() }; OLD"}},
 	"refund of a placement": {
-		{"user/shard_deliver.go", "entry.answeredCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
+		{"shard/deliver.go", "entry.answeredCharged = true", "OLD; if MUTANT { s.confirm(wallMs, entry, 0, 1); s.out = s.out[:len(s.out)-1] }"},
 		{"user/user.go", "p.answeredCharged = true", "if MUTANT { u.row.Turn--; u.placing = nil; break }; OLD"},
 	},
-	"removed while the placement is under way": {{"user/shard_deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
-	"user's history with the wrong commit":     {{"user/shard_deliver.go", "s.confirm(wallMs, perBlock.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
+	"removed while the placement is under way": {{"shard/deliver.go", "resend = append(resend, entry)", "OLD; if MUTANT { s.confirm(wallMs, entry, 1, 1) }"}},
+	"user's history with the wrong commit":     {{"shard/deliver.go", "s.confirm(wallMs, perBlock.entries[i]", "if MUTANT { r.Version-- }; OLD"}},
 	"low-water mark from uncommitted state": {
-		{"user/shard_outbox.go", "return perBlock.entries[0].Ticket.Commit", "for _, entry := range perBlock.entries { if MUTANT && entry.state == entryPending { return entry.Ticket.Commit } }; OLD"},
-		{"user/shard_deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
+		{"shard/outbox.go", "return perBlock.entries[0].Ticket.Commit", "for _, entry := range perBlock.entries { if MUTANT && entry.state == entryPending { return entry.Ticket.Commit } }; OLD"},
+		{"shard/deliver.go", "if r.BelowLowWater {", "OLD if MUTANT { continue }"},
 	},
-	"shard kept although another node owns it": {{"user/shard_handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
+	"shard kept although another node owns it": {{"shard/handover.go", "&& !s.ownedElsewhere:", "&& !(MUTANT && s.loaded) OLD"}},
 
 	// Saved turns.
 	"saved turn is not used up":    {{"../board/throttle.go", "savedMs = (b.count-1)", "if MUTANT && r.limit > 1 { b.count++ }; OLD"}},
@@ -57,8 +57,8 @@ var mutants = map[string][]testmutant.Patch{
 	// Blocks.
 	"no ticket check": {{"region/block.go", "tickets := b.state.Shard(", "if MUTANT { clear(b.state.Shards); clear(b.byTicket) }; OLD"}},
 	"block acknowledges before its commit": {{"region/block.go", "placedInCommit[entry.At] = true", `OLD; if MUTANT {
-		results := []user.ConfirmedTicket{{Ticket: entry.Ticket, Sequence: p.Sequence, Version: version}}
-		b.emit(AnswerShard{entry.from, user.PlacementsConfirmed{Shard: int(entry.Ticket.Shard), Block: b.id, Results: results}})
+		results := []shard.ConfirmedTicket{{Ticket: entry.Ticket, Sequence: p.Sequence, Version: version}}
+		b.emit(AnswerShard{entry.from, shard.PlacementsConfirmed{Shard: int(entry.Ticket.Shard), Block: b.id, Results: results}})
 	}`}},
 	"sequence of the block, not of the chunk": {{"region/block.go", "p.Sequence = c.Sequence + nth", "if MUTANT { c.Sequence = max(c.Sequence, b.state.Version) }; OLD"}},
 

@@ -3,6 +3,7 @@ package actors
 import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -124,7 +125,7 @@ func (w *world) startJob() {
 		}
 	}
 	w.jobs = append(w.jobs, j)
-	w.someNode().sys.router.ToShard(board.OpsShard, user.StartJob{
+	w.someNode().sys.router.ToShard(board.OpsShard, shard.StartJob{
 		Job: job,
 		Reply: func(job board.Job, err error) {
 			if err == nil {

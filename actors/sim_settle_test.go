@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -30,7 +30,7 @@ func (w *world) settle() {
 	}
 	w.lastPlacementsMs = w.nowMs
 	if w.scenario.nodes > 1 {
-		w.lastPlacementsMs += simArriveMs + partition.ForwardedGraceMs + user.ReleaseMs
+		w.lastPlacementsMs += simArriveMs + partition.ForwardedGraceMs + shard.ReleaseMs
 	}
 	for _, c := range w.clients {
 		for _, s := range c.sessions {
@@ -91,7 +91,7 @@ func (w *world) quietStep() {
 	}
 	for _, n := range w.nodes {
 		for _, s := range n.shards {
-			s.mailbox.put(user.ShardTick{})
+			s.mailbox.put(shard.Tick{})
 		}
 		for _, r := range n.regions {
 			r.receive(regionTick{})

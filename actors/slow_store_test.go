@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -68,7 +68,7 @@ func TestNodeReportsTheDelaysOfBlocks(t *testing.T) {
 		<-time.After(time.Second) // the shards finish their first commits
 		n.wantAccepted(n.place("ann", 0, 1, 250, 150))
 		<-time.After(time.Second)
-		if got := n.BlockDelays(); len(got) != 1 || got[board.NewBlockID(2, 1)] != (user.Delays{Confirmed: 1, WaitedMs: 10}) {
+		if got := n.BlockDelays(); len(got) != 1 || got[board.NewBlockID(2, 1)] != (shard.Delays{Confirmed: 1, WaitedMs: 10}) {
 			t.Errorf("got %v, want one placement that has waited for one commit", got)
 		}
 		<-time.After(RateSeconds * time.Second)

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -137,7 +138,7 @@ func TestRegionSizeChangesWhileBlocksLoad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, st, nil)
 		n.wantAccepted(n.place("alice", 1, 1, 3, 4))
-		<-time.After(2 * user.RemovalDelayMs * time.Millisecond) // a placement that is still in the outbox would load its block
+		<-time.After(2 * shard.RemovalDelayMs * time.Millisecond) // a placement that is still in the outbox would load its block
 		n.verifyAndStop()
 		st.SetScript(func(c mem.Call) mem.Outcome {
 			if c.Partition.Class == store.ClassBlock {

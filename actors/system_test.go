@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -255,7 +256,7 @@ func TestReadsForNewSessionsAreBounded(t *testing.T) {
 		c.Store = hanging
 	}, func(n *testNode) {
 		for n.store.QueuedSessionReads() < parkedReadsMax {
-			n.store.ReadRowForSession(n.router.Local.Feed, 0, "bob", func(user.RowRead) any { return struct{}{} }) // the feed ignores the result
+			n.store.ReadRowForSession(n.router.Local.Feed, 0, "bob", func(shard.RowRead) any { return struct{}{} }) // the feed ignores the result
 			// A request that starts takes its reads out of the queue.
 			synctest.Wait()
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/settings"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 )
 
 // How often actors check their timeouts.
@@ -52,7 +52,7 @@ func (s *System) startTimers() {
 	if s.node.Role != node.RoleEdge { // an edge runs no shards, regions or planned changes of settings
 		s.tickWhileActive(s.active.shards, always(shardTickMs), func(int64) {
 			for _, pid := range local.Shards {
-				env.Send(pid, user.ShardTick{})
+				env.Send(pid, shard.Tick{})
 			}
 		})
 		s.tickWhileActive(s.active.regions, always(regionTickMs), func(int64) {

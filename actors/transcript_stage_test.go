@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store"
@@ -79,7 +79,7 @@ func (s *stage) wait(d time.Duration) {
 		s.nowMs += shardTickMs
 		for _, n := range s.running() {
 			local := &n.sys.router.Local
-			n.Send(local.Shards[adasShard], user.ShardTick{})
+			n.Send(local.Shards[adasShard], shard.Tick{})
 			for _, pid := range n.sys.router.AllRegions() { // there is at most one
 				n.Send(pid, regionTick{})
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -123,14 +124,14 @@ func describe(message any) string {
 		return fmt.Sprintf("PlacementRecorded: turn %d", m.Row.Turn)
 	case region.ApplyPlacements:
 		return "ApplyPlacements: " + outboxText(m.Placements)
-	case user.PlacementsConfirmed:
+	case shard.PlacementsConfirmed:
 		return fmt.Sprintf("PlacementsConfirmed: %s has sequence %d", ticketText(m.Results[0].Ticket), m.Results[0].Sequence)
 	case user.PlacementApplied:
 		return fmt.Sprintf("PlacementApplied: turn %d", m.Turn)
 	case user.Reload:
 		return "Reload: forget the row, because another node may change it"
-	case user.ShardReleased:
-		return "ShardReleased: the other node does not use this shard"
+	case shard.Released:
+		return "Released: the other node does not use this shard"
 	}
 	return ""
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/worker"
 )
@@ -21,16 +21,16 @@ const (
 // jobs node sums the measurements of all nodes.
 type RegionDelays struct {
 	address string // of this node
-	own     func() user.BlockDelays
-	share   call[delaysReport, user.BlockDelays]
+	own     func() shard.BlockDelays
+	share   call[delaysReport, shard.BlockDelays]
 	reports *nodeReports[delaysReport]
 }
 
 // delaysReport holds the recent delays of one node.
 type delaysReport struct {
-	Address  string           `json:"address"`
-	Delays   user.BlockDelays `json:"delays"`
-	WantsSum bool             `json:"wants_sum"`
+	Address  string            `json:"address"`
+	Delays   shard.BlockDelays `json:"delays"`
+	WantsSum bool              `json:"wants_sum"`
 }
 
 func newRegionDelays(cfg *Config) *RegionDelays {
@@ -43,7 +43,7 @@ func newRegionDelays(cfg *Config) *RegionDelays {
 }
 
 // collect runs on the jobs node. It keeps a report, and returns the sum of all nodes if that is wanted.
-func (d *RegionDelays) collect(_ context.Context, report delaysReport) (user.BlockDelays, error) {
+func (d *RegionDelays) collect(_ context.Context, report delaysReport) (shard.BlockDelays, error) {
 	recent := d.reports.add(report.Address, report)
 	if !report.WantsSum {
 		return nil, nil
@@ -74,7 +74,7 @@ func (d *RegionDelays) AddTo(ctx context.Context, regions []board.RegionReport) 
 		return
 	}
 	for i, region := range regions {
-		var delays user.Delays
+		var delays shard.Delays
 		for block := range region.Rect.Blocks() {
 			delays = delays.Plus(byBlock[block])
 		}

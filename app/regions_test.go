@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 )
 
@@ -14,7 +14,9 @@ import (
 func TestRegionDelaysOfAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newRegionDelays(&Config{})
-		d.own = func() user.BlockDelays { return user.BlockDelays{board.NewBlockID(2, 0): {Confirmed: 1, WaitedMs: 10}} }
+		d.own = func() shard.BlockDelays {
+			return shard.BlockDelays{board.NewBlockID(2, 0): {Confirmed: 1, WaitedMs: 10}}
+		}
 		check := func(want ...float64) {
 			t.Helper()
 			regions := []board.RegionReport{
@@ -26,7 +28,7 @@ func TestRegionDelaysOfAllNodes(t *testing.T) {
 			}
 		}
 		for range 2 { // a newer report replaces the older one
-			_, _ = d.collect(t.Context(), delaysReport{Address: "b", Delays: user.BlockDelays{
+			_, _ = d.collect(t.Context(), delaysReport{Address: "b", Delays: shard.BlockDelays{
 				board.NewBlockID(2, 0): {Confirmed: 2, WaitedMs: 60}, board.NewBlockID(3, 1): {Confirmed: 1, WaitedMs: 50, Refused: 5},
 			}})
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 )
 
@@ -108,8 +108,8 @@ func (tr *trial) samplePending() {
 	if peak == 0 {
 		tr.t.Error("no reliable sample saw a pending placement")
 	}
-	if peak > user.ShardBlockUnconfirmedMax {
-		tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, user.ShardBlockUnconfirmedMax)
+	if peak > shard.BlockUnconfirmedMax {
+		tr.storm.violated("I7", "%d placements of a shard were pending for one block, want at most %d", peak, shard.BlockUnconfirmedMax)
 	}
 }
 

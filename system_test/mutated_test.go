@@ -16,7 +16,7 @@ import (
 // mutantPatches are the changes to the product's code. They call testdata/mutants, or test the variable mutant.
 var mutantPatches = []struct{ file, old, new string }{
 	{"cmd/placed/serve.go", "\tdeps.Log = log", "\tdeps.Log, deps.WrapStore = log, mutantStore"},
-	{"actors/user/shard_outbox.go", "\treturn s.unconfirmed < ShardUnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < ShardUnconfirmedMax &&"},
+	{"actors/shard/outbox.go", "\treturn s.unconfirmed < UnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < UnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.ensureChunk(t.Chunk)", "c := f.ensureChunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 	{"store/cassandra/host_policy.go", "if !a.comesLast(", `if mutant == "no-avoiding" || !a.comesLast(`},
 	{"actors/internal/fitness/sides.go", "If(lostTie)", `If(lostTie || mutant == "all-leave" && len(f.Outsiders) > 0)`},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -50,7 +51,7 @@ func (d *decoder) message(kind messageKind) any {
 	case kindConfirmed:
 		return d.confirmed()
 	case kindShardReleased:
-		return user.ShardReleased{Shard: d.shard()}
+		return shard.Released{Shard: d.shard()}
 	case kindPublished:
 		m := PublishedBatches{}
 		for n := d.count(); n > 0 && !d.failed; n-- {
@@ -293,7 +294,7 @@ func (d *decoder) applyPlacements() any {
 	}
 	state, err := store.DecodeShardState(m.Shard, d.b) // the remaining bytes have the format of a stored outbox
 	d.b = nil
-	if err != nil || len(state.Outbox) > user.ShardUnconfirmedMax {
+	if err != nil || len(state.Outbox) > shard.UnconfirmedMax {
 		d.fail()
 		return nil
 	}
@@ -307,10 +308,10 @@ func (d *decoder) applyPlacements() any {
 }
 
 func (d *decoder) confirmed() any {
-	m := user.PlacementsConfirmed{Shard: d.shard(), Block: d.block()}
+	m := shard.PlacementsConfirmed{Shard: d.shard(), Block: d.block()}
 	for n := d.count(); n > 0 && !d.failed; n-- {
 		t := board.Ticket{Shard: uint8(m.Shard), Commit: d.uint(), Index: uint16(d.upTo(math.MaxUint16))}
-		m.Results = append(m.Results, user.ConfirmedTicket{
+		m.Results = append(m.Results, shard.ConfirmedTicket{
 			Ticket: t, Sequence: d.uint(), Version: d.uint(), BelowLowWater: d.flag(),
 		})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -66,10 +67,10 @@ func Encode(message any) []byte {
 	case region.ApplyPlacements:
 		e.kind(kindApplyPlacements)
 		e.applyPlacements(m)
-	case user.PlacementsConfirmed:
+	case shard.PlacementsConfirmed:
 		e.kind(kindConfirmed)
 		e.confirmed(m)
-	case user.ShardReleased:
+	case shard.Released:
 		e.kind(kindShardReleased)
 		e.uint(uint64(m.Shard))
 	case PublishedBatches:
@@ -303,7 +304,7 @@ func (e *encoder) applyPlacements(m region.ApplyPlacements) {
 	e.b = state.AppendTo(e.b)
 }
 
-func (e *encoder) confirmed(m user.PlacementsConfirmed) {
+func (e *encoder) confirmed(m shard.PlacementsConfirmed) {
 	e.uint(uint64(m.Shard))
 	e.uint(uint64(m.Block))
 	e.count(len(m.Results))

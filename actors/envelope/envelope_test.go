@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -68,7 +69,7 @@ func envelopeCases() map[string]any {
 			Turn: 3, At: tile, WaitMs: 9, NextTurn: 4, Turns: board.Turns{NextMs: 9},
 		}}},
 		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", NoForward: true, Placements: []store.OutboxRecord{pending(64, 8, tile), pending(64, 9, tile)}},
-		"placed": user.PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []user.ConfirmedTicket{
+		"placed": shard.PlacementsConfirmed{Shard: 5, Block: tile.Block(), Results: []shard.ConfirmedTicket{
 			{Ticket: board.Ticket{Shard: 5, Commit: 8, Index: 1}, Sequence: 300, Version: 7}, {Ticket: board.Ticket{Shard: 5, Commit: 9}, BelowLowWater: true},
 		}},
 		"applied": PublishedBatches{Batches: []feed.PlacementsPublished{
@@ -78,7 +79,7 @@ func envelopeCases() map[string]any {
 		"images": feed.BlockImages{Block: tile.Block(), Version: 3, Chunks: []region.ChunkImage{
 			{Chunk: tile.Block().Chunk(0), Sequence: 9, Tiles: &narrow}, {Chunk: chunk, Sequence: 10, Tiles: &wide},
 		}},
-		"left": user.ShardReleased{Shard: 64},
+		"left": shard.Released{Shard: 64},
 		"pull": region.GetImages{Block: tile.Block(), From: "h:1"},
 		"commits": RecentCommits{Commits: []store.BlockEntry{
 			{CommitRef: board.CommitRef{Block: 3, Version: 300}, Value: []byte("entry")},

@@ -10,7 +10,7 @@ const (
 )
 
 // Conflict records that another node, the winner, committed first. While this node yields, it forwards the partition's
-// messages to the winner. user.Shard and region.Block each have a Conflict.
+// messages to the winner. shard.Shard and region.Block each have a Conflict.
 type Conflict struct {
 	Winner  string // address of the node that committed; "" after the partition was loaded again
 	untilMs int64  // until when this node yields

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -14,7 +14,7 @@ const (
 	// blockQueueMax is how many placements of a block can wait for a commit. Each shard limits its unconfirmed
 	// placements for one block. This is the sum of those limits, so the queue should never overflow. Any excess is
 	// dropped and counted, and the shards retry it.
-	blockQueueMax = board.UserShards*user.ShardBlockUnconfirmedMax + user.JobBlockUnconfirmedMax
+	blockQueueMax = board.UserShards*shard.BlockUnconfirmedMax + shard.JobBlockUnconfirmedMax
 	// blockDeferredMax is how many deliveries can wait until a block is loaded. More are dropped and counted, and the
 	// shards retry them. There is room for several from each shard, because a new owner also gets the deliveries that
 	// the previous owner forwards.
@@ -223,7 +223,7 @@ func (b *Block) advance(wallMs int64) {
 	}
 }
 
-// applyPlacements receives a delivery: a user.Delivery, which this package calls ApplyPlacements. New placements are
+// applyPlacements receives a delivery: a shard.Delivery, which this package calls ApplyPlacements. New placements are
 // only queued here, and a later commit puts them on the board.
 // A block that yields forwards the delivery, and a block that is not loaded defers it.
 func (b *Block) applyPlacements(wallMs int64, m ApplyPlacements) {
@@ -254,15 +254,15 @@ func (b *Block) queueOrConfirm(m ApplyPlacements) {
 		tickets.RaiseLowWater(m.LowWater)
 		b.uncommittedLowWaters[uint8(m.Shard)] = m.LowWater
 	}
-	var results []user.ConfirmedTicket
+	var results []shard.ConfirmedTicket
 	for _, p := range m.Placements {
 		if p.Ticket.Commit < tickets.LowWater {
 			// This is a late repeat. The block has forgotten the ticket, and so cannot give its sequence number.
-			results = append(results, user.ConfirmedTicket{Ticket: p.Ticket, BelowLowWater: true})
+			results = append(results, shard.ConfirmedTicket{Ticket: p.Ticket, BelowLowWater: true})
 			continue
 		}
 		if seen, ok := tickets.Seen[store.SeenTicket{Commit: p.Ticket.Commit, Index: p.Ticket.Index}]; ok {
-			confirmed := user.ConfirmedTicket{Ticket: p.Ticket, Sequence: seen.Sequence, Version: seen.Version}
+			confirmed := shard.ConfirmedTicket{Ticket: p.Ticket, Sequence: seen.Sequence, Version: seen.Version}
 			results = append(results, confirmed)
 			continue
 		}
@@ -280,7 +280,7 @@ func (b *Block) queueOrConfirm(m ApplyPlacements) {
 		b.byTicket[p.Ticket] = entry
 	}
 	if len(results) > 0 {
-		confirmed := user.PlacementsConfirmed{Shard: m.Shard, Block: b.id, Results: results}
+		confirmed := shard.PlacementsConfirmed{Shard: m.Shard, Block: b.id, Results: results}
 		b.emit(AnswerShard{To: m.From, Message: confirmed})
 	}
 }
@@ -405,16 +405,16 @@ func (b *Block) confirmSealed() {
 	var answers []AnswerShard // one per shard; few enough for a linear search
 	for n, entry := range b.sealedEntries {
 		delete(b.byTicket, entry.Ticket)
-		shard := int(entry.Ticket.Shard)
+		shardIndex := int(entry.Ticket.Shard)
 		i := slices.IndexFunc(answers, func(a AnswerShard) bool {
-			return a.To == entry.from && a.Message.Shard == shard
+			return a.To == entry.from && a.Message.Shard == shardIndex
 		})
 		if i < 0 {
 			i = len(answers)
-			confirmed := user.PlacementsConfirmed{Shard: shard, Block: b.id}
+			confirmed := shard.PlacementsConfirmed{Shard: shardIndex, Block: b.id}
 			answers = append(answers, AnswerShard{To: entry.from, Message: confirmed})
 		}
-		answers[i].Message.Results = append(answers[i].Message.Results, user.ConfirmedTicket{
+		answers[i].Message.Results = append(answers[i].Message.Results, shard.ConfirmedTicket{
 			Ticket: entry.Ticket, Sequence: b.sealed.Placements[n].Sequence, Version: b.commits.Version,
 		})
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -103,7 +103,7 @@ func TestBlockAppliesTicketsOnce(t *testing.T) {
 	coretest.None[AnswerShard](t, f.place(5, a)) // already queued
 	effects := f.commit()
 	answer := coretest.One[AnswerShard](t, effects)
-	want := []user.ConfirmedTicket{{Ticket: a.Ticket, Sequence: 1, Version: 1}, {Ticket: b.Ticket, Sequence: 1, Version: 1}}
+	want := []shard.ConfirmedTicket{{Ticket: a.Ticket, Sequence: 1, Version: 1}, {Ticket: b.Ticket, Sequence: 1, Version: 1}}
 	if answer.To != coretest.NodeB.Address || answer.Message.Shard != 7 || !slices.Equal(answer.Message.Results, want) {
 		t.Fatalf("got %+v, want %+v for shard 7 on node B", answer, want)
 	}

@@ -1,7 +1,7 @@
 package region
 
 import (
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -14,7 +14,7 @@ type Message interface{ regionMessage() }
 
 // ApplyPlacements asks a block to put placements on the board.
 // From: a shard or a retired region, on any node. Answer: AnswerShard.
-type ApplyPlacements user.Delivery
+type ApplyPlacements shard.Delivery
 
 // BlockLoaded contains the state of a block. From: the store.
 type BlockLoaded struct {
@@ -103,7 +103,7 @@ type Effect interface{ regionEffect() }
 // AnswerShard tells a shard which tickets are on the board.
 type AnswerShard struct {
 	To      string // address of the shard's node
-	Message user.PlacementsConfirmed
+	Message shard.PlacementsConfirmed
 }
 
 // LoadBlock asks the store for a block. Answer: BlockLoaded.

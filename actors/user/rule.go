@@ -12,52 +12,52 @@ import (
 // FirstTurn is the turn of a user's first placement.
 const FirstTurn = 1
 
-// attempt is a new placement, with all that is known about its user. A retry never becomes an attempt, because the
+// Attempt is a new placement, with all that is known about its user. A retry never becomes an Attempt, because the
 // user's core answers a retry with the outcome of the original placement (I3).
-type attempt struct {
-	at     board.Point
-	colour board.Colour
-	facts  player.Facts
-	row    *store.UserRow // the user's previous placement and their ban
+type Attempt struct {
+	At     board.Point
+	Colour board.Colour
+	Facts  player.Facts
+	Row    *store.UserRow // the user's previous placement and their ban
 }
 
-// check returns why the placement is refused at nowMs (Unix milliseconds), or CodeOK.
+// Check returns why the placement is refused at nowMs (Unix milliseconds), or CodeOK.
 // waitMs is the time until the ban ends if the code is CodeBanned, until the address gets a tile if it is
 // CodeAddress, and otherwise until the next turn.
 //
-// The user's core calls check for each request. The shard calls it again when it commits the placement, because the
+// The user's core calls Check for each request. The shard calls it again when it commits the placement, because the
 // settings or the ban may have changed in between.
-func (a attempt) check(nowMs int64, rules *partition.Rules, node partition.Node) (code board.Code, waitMs int64) {
+func (a Attempt) Check(nowMs int64, rules *partition.Rules, node partition.Node) (code board.Code, waitMs int64) {
 	settings := rules.Settings()
 	waitMs = a.waitForTurnMs(nowMs, rules, node)
-	if code := settings.CheckPlacement(a.at, a.colour); code != board.CodeOK {
+	if code := settings.CheckPlacement(a.At, a.Colour); code != board.CodeOK {
 		return code, waitMs
 	}
-	if a.row.BannedUntilMs > nowMs {
-		return board.CodeBanned, a.row.BannedUntilMs - nowMs
+	if a.Row.BannedUntilMs > nowMs {
+		return board.CodeBanned, a.Row.BannedUntilMs - nowMs
 	}
 	if waitMs > 0 {
 		return board.CodeCooldown, waitMs
 	}
-	if a.facts.AddressWaitMs > 0 {
-		return board.CodeAddress, a.facts.AddressWaitMs
+	if a.Facts.AddressWaitMs > 0 {
+		return board.CodeAddress, a.Facts.AddressWaitMs
 	}
 	return board.CodeOK, 0
 }
 
 // waitForTurnMs returns the time until both the user's cooldown and the newcomers' wait are over.
-func (a attempt) waitForTurnMs(nowMs int64, rules *partition.Rules, node partition.Node) int64 {
-	turns, _ := turnsAt(nowMs, a.row, rules, node)
-	nextTurn := a.row.Turn + 1
-	return max(turns.WaitMs(), NewcomerWaitMs(nowMs, a.facts, nextTurn, rules.Settings()))
+func (a Attempt) waitForTurnMs(nowMs int64, rules *partition.Rules, node partition.Node) int64 {
+	turns, _ := TurnsAt(nowMs, a.Row, rules, node)
+	nextTurn := a.Row.Turn + 1
+	return max(turns.WaitMs(), NewcomerWaitMs(nowMs, a.Facts, nextTurn, rules.Settings()))
 }
 
-// turnsAt returns how many tiles a user may place at atMs without waiting, and when they earn another tile (I1).
+// TurnsAt returns how many tiles a user may place at atMs without waiting, and when they earn another tile (I1).
 // savedMs is the unused waiting time that the user keeps if they place at atMs. It counts towards their saved turns.
 //
-// If another node recorded the last placement, that node's clock may have been behind. So turnsAt adds MaxClockSkewMs
+// If another node recorded the last placement, that node's clock may have been behind. So TurnsAt adds MaxClockSkewMs
 // to the placement's time. This delays the next turn a little, but costs none of the turns that the user has saved.
-func turnsAt(
+func TurnsAt(
 	atMs int64, row *store.UserRow, rules *partition.Rules, node partition.Node,
 ) (turns board.Turns, savedMs int64) {
 	last := board.LastTurn{Turn: row.Turn, AtMs: row.AtMs, SettingsVersion: row.SettingsVersion, SavedMs: row.SavedMs}

@@ -24,6 +24,8 @@ const (
 	bansMax = 8
 	// BusyRetryMs is how long a client is told to wait after the answers "busy" and "unknown".
 	BusyRetryMs = 250
+	// StoreRetryMs is how long a refused client is told to wait if the store or this node is unavailable.
+	StoreRetryMs = 1000
 )
 
 // User decides whether one person may place. It is the core of the user actor.
@@ -235,11 +237,11 @@ func isRetry(r board.PlaceRequest, turn, nonce uint64) bool {
 
 // check returns why a new placement is refused and how long the client should wait, or CodeOK.
 // It checks that the request names the user's next turn, and that no placement or ban is unfinished. It leaves the rest
-// to attempt.check.
+// to Attempt.Check.
 func (u *User) check(
 	wallMs int64, r board.PlaceRequest, facts player.Facts, rules *partition.Rules,
 ) (code board.Code, waitMs int64) {
-	placement := attempt{at: r.At, colour: r.Colour, facts: facts, row: &u.row}
+	placement := Attempt{At: r.At, Colour: r.Colour, Facts: facts, Row: &u.row}
 	switch {
 	case r.Turn != 0 && r.Turn < u.nextTurn(): // another placement has used this turn
 		return board.CodeSuperseded, placement.waitForTurnMs(wallMs, rules, u.node)
@@ -248,7 +250,7 @@ func (u *User) check(
 	case u.placing != nil || len(u.bans) > 0:
 		return board.CodeBusy, BusyRetryMs // another placement or a ban of this user is unfinished
 	}
-	return placement.check(wallMs, rules, u.node)
+	return placement.Check(wallMs, rules, u.node)
 }
 
 // joinPlacing lets a retry wait for the unfinished placement. If the waiting sessions were told "charged" or "unknown",

@@ -3,7 +3,7 @@ package node
 import (
 	"sync"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 )
 
 // RateSeconds is the period over which a region's placement rate and waiting times are averaged.
@@ -15,27 +15,27 @@ type RecentDelays struct {
 	// seconds is a ring buffer with one slot for each second.
 	seconds [RateSeconds]struct {
 		second int64 // the second that the slot holds now, on the monotonic clock
-		delays user.BlockDelays
+		delays shard.BlockDelays
 	}
 }
 
 // Add adds the delays of one shard.
-func (r *RecentDelays) Add(monoMs int64, delays user.BlockDelays) {
+func (r *RecentDelays) Add(monoMs int64, delays shard.BlockDelays) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	second := monoMs / 1000
 	slot := &r.seconds[second%RateSeconds]
 	if slot.second != second || slot.delays == nil {
-		slot.second, slot.delays = second, user.BlockDelays{}
+		slot.second, slot.delays = second, shard.BlockDelays{}
 	}
 	slot.delays.Add(delays)
 }
 
 // Sum returns a new map with all recent delays.
-func (r *RecentDelays) Sum(monoMs int64) user.BlockDelays {
+func (r *RecentDelays) Sum(monoMs int64) shard.BlockDelays {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	sum := user.BlockDelays{}
+	sum := shard.BlockDelays{}
 	for _, slot := range r.seconds {
 		if monoMs/1000-slot.second < RateSeconds {
 			sum.Add(slot.delays)

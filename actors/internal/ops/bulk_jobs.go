@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/jobplan"
@@ -17,7 +17,7 @@ func (o *Operator) AllJobs(ctx context.Context) ([]board.Job, error) {
 		return nil, err
 	}
 	rows, err := o.jobRows(ctx)
-	return user.DescribeJobs(rows), err
+	return shard.DescribeJobs(rows), err
 }
 
 // StartJobs starts the rollbacks and undos of one bulk action, in order. The caller sets the jobs' IDs. A job whose ID
@@ -56,7 +56,7 @@ func (o *Operator) storedJobsPlus(ctx context.Context, jobs []board.Job) ([]stor
 		return nil, err
 	}
 	wallMs, _ := o.node.Clock.Now()
-	return user.PrepareJobs(jobs, rows, wallMs)
+	return shard.PrepareJobs(jobs, rows, wallMs)
 }
 
 // PlanJobs returns what these rollbacks and undos would do if they started now, as one bulk action. Unlike a real job,

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/idempotency"
@@ -61,7 +61,7 @@ func (o *Operator) newClearJob(rect board.Rect, by, why string) (board.Job, erro
 	if job.Rect, err = clip(rect, o.node.Settings().Bounds()); err != nil {
 		return job, err
 	}
-	return job, user.CheckJob(&job)
+	return job, shard.CheckJob(&job)
 }
 
 // Rollback starts a job that reverts the placements of j.Users in j.Rect since j.SinceMs. If j.Users is empty, the job
@@ -96,7 +96,7 @@ func (o *Operator) newRollbackJob(ctx context.Context, j board.Job) (board.Job, 
 		return j, nil, err
 	}
 	// Package user has the logic of all shards, including the ops shard's rules for jobs.
-	return user.PrepareRollback(j, rows, func(r board.Rect) (board.Rect, error) { return o.ClipToExtent(ctx, r) })
+	return shard.PrepareRollback(j, rows, func(r board.Rect) (board.Rect, error) { return o.ClipToExtent(ctx, r) })
 }
 
 // startJob sends a job to the ops shard, and waits until the job is stored. The job then runs in the background.
@@ -106,7 +106,7 @@ func (o *Operator) startJob(ctx context.Context, job board.Job) (board.Job, erro
 	}
 	job.ID = cmp.Or(job.ID, idempotency.ID(ctx)) // so a repeated request gets its first job
 	return askForChange(ctx, func(reply func(board.Job, error)) {
-		o.router.ToShard(board.OpsShard, user.StartJob{Job: job, Reply: reply})
+		o.router.ToShard(board.OpsShard, shard.StartJob{Job: job, Reply: reply})
 	})
 }
 
@@ -118,7 +118,7 @@ func (o *Operator) Jobs(ctx context.Context) ([]board.Job, error) {
 	}
 	answer, err := node.Ask(ctx, func(reply func(result[[]board.Job])) {
 		onListed := func(jobs []board.Job, err error) { reply(result[[]board.Job]{jobs, err}) }
-		o.router.ToShard(board.OpsShard, user.GetJobs{Reply: onListed})
+		o.router.ToShard(board.OpsShard, shard.GetJobs{Reply: onListed})
 	})
 	return answer.value, cmp.Or(err, answer.err)
 }

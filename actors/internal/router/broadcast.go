@@ -6,7 +6,7 @@ import (
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 )
 
@@ -23,7 +23,7 @@ func (r *Router) ApplySettings(rules *partition.Rules) {
 	}
 	r.node.SetRules(rules)
 	for _, pid := range r.Local.Shards {
-		r.node.Env.Send(pid, user.SettingsChanged{Rules: rules})
+		r.node.Env.Send(pid, shard.SettingsChanged{Rules: rules})
 	}
 	r.ToFeed(feed.SettingsChanged{Rules: rules})
 	for id, pid := range r.AllRegions() {
@@ -57,16 +57,16 @@ func (r *Router) ApplyView() ViewChange {
 	// A member that vanishes while it serves may only be cut off, and then takes everything over on its side.
 	contested := change.Merged || before.hasServerBeyond(now)
 	var movedShards []int
-	for shard, owner := range now.shards {
-		previousOwner := before.shards[shard]
-		r.node.Env.Send(r.Local.Shards[shard], user.ViewChanged{
+	for shardIndex, owner := range now.shards {
+		previousOwner := before.shards[shardIndex]
+		r.node.Env.Send(r.Local.Shards[shardIndex], shard.ViewChanged{
 			Owned:      owner == r.node.Self.Address,
 			MemberLeft: change.MemberLeft,
 			Contested:  contested,
 			Handover:   now.alive[previousOwner] && previousOwner != r.node.Self.Address,
 		})
 		if owner != previousOwner {
-			movedShards = append(movedShards, shard)
+			movedShards = append(movedShards, shardIndex)
 		}
 	}
 	for id, pid := range r.AllRegions() {

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/settings"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
@@ -23,9 +24,9 @@ func (r *Router) Receive(message any) {
 		r.receiveForUser(r.withTurnReport(m))
 	case region.ApplyPlacements:
 		r.receivePlacements(m)
-	case user.PlacementsConfirmed:
+	case shard.PlacementsConfirmed:
 		r.node.Env.Send(r.Local.Shards[m.Shard], m)
-	case user.ShardReleased:
+	case shard.Released:
 		r.node.Env.Send(r.Local.Shards[m.Shard], m)
 	case envelope.PublishedBatches:
 		for _, batch := range m.Batches {
@@ -137,10 +138,10 @@ func (r *Router) receiveJobRequest(m envelope.JobRequest) {
 	case !r.OwnsShard(board.OpsShard):
 		reply(nil, errors.New("actors: the ops shard is moving: try again"))
 	case m.List:
-		r.node.Env.Send(opsShard, user.GetJobs{Reply: reply})
+		r.node.Env.Send(opsShard, shard.GetJobs{Reply: reply})
 	default:
 		onStarted := func(job board.Job, err error) { reply([]board.Job{job}, err) }
-		r.node.Env.Send(opsShard, user.StartJob{Job: m.Job, Reply: onStarted})
+		r.node.Env.Send(opsShard, shard.StartJob{Job: m.Job, Reply: onStarted})
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -32,7 +32,7 @@ type sessionRead struct {
 	to         *actor.PID
 	generation uint64
 	user       board.UserID
-	wrap       func(user.RowRead) any
+	wrap       func(shard.RowRead) any
 }
 
 // sessionQueue holds the reads that have not started. It is safe for concurrent use.
@@ -66,7 +66,7 @@ func (q *sessionQueue) takeBatch(shard int) []sessionRead {
 // ReadRowForSession reads a user's row for a new session, and sends wrap(result) to a shard. On a shared store, this
 // read may miss a commit that is under way. That is safe, because the row only gives the session its status, and
 // decides no placement.
-func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(user.RowRead) any) {
+func (s *Calls) ReadRowForSession(to *actor.PID, generation uint64, userID board.UserID, wrap func(shard.RowRead) any) {
 	shard := userID.Shard()
 	beginsBatch := s.sessionQueue.add(shard, sessionRead{to, generation, userID, wrap})
 	if beginsBatch {

@@ -8,20 +8,20 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/history/jobplan"
 	"github.com/placed-board/placed/store"
 )
 
-// LoadShard sends user.ShardLoaded to a shard.
+// LoadShard sends shard.Loaded to a shard.
 func (s *Calls) LoadShard(to *actor.PID, index int, generation uint64) {
 	s.node.Env.Go(func() { s.node.Env.Send(to, s.loadShard(index, generation)) })
 }
 
 // loadShard reads a shard's head and the rows of the users in its outbox.
-func (s *Calls) loadShard(index int, generation uint64) user.ShardLoaded {
-	loaded := user.ShardLoaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
+func (s *Calls) loadShard(index int, generation uint64) shard.Loaded {
+	loaded := shard.Loaded{Generation: generation, Rows: map[board.UserID]store.UserRow{}}
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
 	p := store.Shard(index)
@@ -40,7 +40,7 @@ func (s *Calls) loadShard(index int, generation uint64) user.ShardLoaded {
 
 // loadRows adds to loaded the rows that a shard needs to start. The ops shard, which runs the jobs, needs all jobs. Any
 // other shard needs the rows of the users in its outbox.
-func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head, loaded *user.ShardLoaded) error {
+func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head, loaded *shard.Loaded) error {
 	if p.Index == board.OpsShard {
 		for row, err := range s.node.Store.Rows(ctx, p, "") {
 			if err != nil {
@@ -52,7 +52,7 @@ func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head
 	}
 	state, err := store.DecodeShardState(int(p.Index), head.State)
 	if err != nil {
-		return nil // user.Shard decodes the head too, and reports the damage
+		return nil // shard.Shard decodes the head too, and reports the damage
 	}
 	for i := range state.Outbox {
 		row, err := store.ReadUserRow(ctx, s.node.Store, state.Outbox[i].User)
@@ -64,7 +64,7 @@ func (s *Calls) loadRows(ctx context.Context, p store.Partition, head store.Head
 	return nil
 }
 
-// ReadRow reads a user's row, and sends user.RowRead to a shard.
+// ReadRow reads a user's row, and sends shard.RowRead to a shard.
 func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
 	s.call(s.rowReads, to, func() any { return s.readRow(s.node.Store, generation, userID) })
 }
@@ -72,14 +72,14 @@ func (s *Calls) ReadRow(to *actor.PID, generation uint64, userID board.UserID) {
 // QueuedRowReads returns how many calls of ReadRow wait to start.
 func (s *Calls) QueuedRowReads() int { return s.rowReads.usage().Queued }
 
-func (s *Calls) readRow(reader store.RowReader, generation uint64, userID board.UserID) user.RowRead {
+func (s *Calls) readRow(reader store.RowReader, generation uint64, userID board.UserID) shard.RowRead {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
 	row, err := store.ReadUserRow(ctx, reader, userID)
 	if err != nil {
 		s.node.StoreFailed("read_row", store.Shard(userID.Shard()).String(), err)
 	}
-	return user.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil}
+	return shard.RowRead{Generation: generation, User: userID, Row: row, Failed: err != nil}
 }
 
 // After each page of a scan, a node pauses its scans for scanPauseFactor times as long as the page took, within these
@@ -90,8 +90,8 @@ const (
 	scanPauseMsMax  = 5000
 )
 
-// ScanRows reads a page of a shard's rows, and sends user.RowsScanned to the shard.
-func (s *Calls) ScanRows(to *actor.PID, index int, e user.ScanRows) {
+// ScanRows reads a page of a shard's rows, and sends shard.RowsScanned to the shard.
+func (s *Calls) ScanRows(to *actor.PID, index int, e shard.ScanRows) {
 	s.scans.take(func() {
 		s.node.Env.Go(func() {
 			startMs := s.node.MonoMs()
@@ -104,20 +104,20 @@ func (s *Calls) ScanRows(to *actor.PID, index int, e user.ScanRows) {
 	})
 }
 
-func (s *Calls) scanRows(p store.Partition, e user.ScanRows) user.RowsScanned {
+func (s *Calls) scanRows(p store.Partition, e shard.ScanRows) shard.RowsScanned {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
-	page := user.RowsScanned{Generation: e.Generation}
+	page := shard.RowsScanned{Generation: e.Generation}
 	for row, err := range s.node.Store.Rows(ctx, p, e.After) {
 		if err != nil {
 			s.node.StoreFailed("read_row", p.String(), err)
-			return user.RowsScanned{Generation: e.Generation, Failed: true}
+			return shard.RowsScanned{Generation: e.Generation, Failed: true}
 		}
 		if decoded, err := store.DecodeUserRow(row.Value); err == nil { // the shard deals with a damaged row
 			s.node.Versions.Expect(store.Block(decoded.LastApplied.Block), decoded.LastApplied.Version)
 		}
 		page.Rows = append(page.Rows, row)
-		if len(page.Rows) == user.ScanPageRows {
+		if len(page.Rows) == shard.ScanPageRows {
 			break
 		}
 	}
@@ -132,13 +132,13 @@ type plannerCache struct {
 	planner   jobplan.Planner
 }
 
-// PlanChunk computes which tiles a job must write in e.Chunk, and sends user.ChunkPlanned to the ops shard. If there
+// PlanChunk computes which tiles a job must write in e.Chunk, and sends shard.ChunkPlanned to the ops shard. If there
 // are none, it continues through e.Following until a chunk has tiles to write.
-func (s *Calls) PlanChunk(to *actor.PID, e user.NeedPlan) {
+func (s *Calls) PlanChunk(to *actor.PID, e shard.NeedPlan) {
 	s.node.Env.Go(func() { s.node.Env.Send(to, s.planChunk(e)) })
 }
 
-func (s *Calls) planChunk(e user.NeedPlan) user.ChunkPlanned {
+func (s *Calls) planChunk(e shard.NeedPlan) shard.ChunkPlanned {
 	cache := &s.planning
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
@@ -146,7 +146,7 @@ func (s *Calls) planChunk(e user.NeedPlan) user.ChunkPlanned {
 		cache.jobNumber = e.Number
 		cache.planner = jobplan.NewPlanner(e.Jobs, e.Number)
 	}
-	planned := user.ChunkPlanned{Number: e.Number, Chunk: e.Chunk}
+	planned := shard.ChunkPlanned{Number: e.Number, Chunk: e.Chunk}
 	planned.Tiles, planned.Failed = s.planTiles(e.Jobs, e.Chunk)
 	for _, next := range e.Following {
 		if len(planned.Tiles) > 0 || planned.Failed {
@@ -161,7 +161,7 @@ func (s *Calls) planChunk(e user.NeedPlan) user.ChunkPlanned {
 // planTiles returns the tiles that the running job must write in a chunk. retry, which becomes ChunkPlanned.Failed,
 // tells the shard to ask again. It is true after any error but the loss of a stamp's picture. The caller holds
 // s.planning.mu.
-func (s *Calls) planTiles(jobs []store.Job, chunk board.ChunkID) (tiles []user.PlannedTile, retry bool) {
+func (s *Calls) planTiles(jobs []store.Job, chunk board.ChunkID) (tiles []shard.PlannedTile, retry bool) {
 	ctx, cancel := context.WithTimeout(s.node.Ctx, readTimeout)
 	defer cancel()
 	changes, err := s.planning.planner.Plan(ctx, s.node.Cached(s.node.Store), jobs, chunk.Rect())
@@ -170,7 +170,7 @@ func (s *Calls) planTiles(jobs []store.Job, chunk board.ChunkID) (tiles []user.P
 	}
 	// A stamp whose picture is lost writes nothing. Retrying it for ever would block all later jobs.
 	retry = err != nil && !errors.Is(err, jobplan.ErrStampLost)
-	return user.PlannedTiles(changes), retry
+	return shard.PlannedTiles(changes), retry
 }
 
 // Planning reports whether a PlanChunk is running. The simulation, which pauses store calls, must not pause PlanChunk's
