@@ -8,9 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/store"
@@ -79,7 +79,7 @@ func DefaultConfig() Config {
 	return Config{
 		Clock:            node.NewSystemClock(),
 		SubscriberActors: max(subscribersDefault, runtime.GOMAXPROCS(0)),
-		PaceAboveViewers: feed.PaceAboveViewers,
+		PaceAboveViewers: subscriber.PaceAboveViewers,
 		CachedRows:       memlimit.Limit(0).CachedUserRows(),
 		BlockCacheBytes:  int(memlimit.Limit(0).BlockCacheBytes()),
 		Board:            board.DefaultSettings(),

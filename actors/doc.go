@@ -8,7 +8,7 @@
 //	shard_actor.go       shard.Shard              the parent of user actors, with their outbox
 //	region_actor.go      region.Block            the order of placements
 //	feed_actor.go        feed.Feed, feed.Fanout  encodes the board's changes as frames
-//	subscriber_actor.go  feed.Subscriber         writes frames to sessions
+//	subscriber_actor.go  subscriber.Subscriber         writes frames to sessions
 //	settings_actor.go    settings.Writer         versions of the settings
 //
 // Begin with ARCHITECTURE.md, which follows one placement and defines the project's terms. Then go down the table

@@ -8,6 +8,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
 )
@@ -18,7 +19,7 @@ type feedPoll struct {
 }
 
 // writePermitWanted asks for a write permit. A subscriber with many viewers needs this permit before it writes frames
-// to its sessions (see feed.Fanout). From: a subscriber. Answer: feed.WritePermitGranted.
+// to its sessions (see feed.Fanout). From: a subscriber. Answer: subscriber.WritePermitGranted.
 type writePermitWanted struct{ subscriber int }
 
 // writePermitReturned says that a subscriber has written its queued frames. From: that subscriber.
@@ -134,8 +135,8 @@ func (a *feedActor) publishLiveFeed(wallMs int64) {
 }
 
 func (a *feedActor) grantPermits() {
-	for _, subscriber := range a.fanout.Grant(a.node.MonoMs()) {
-		a.router.ToSubscriber(subscriber, feed.WritePermitGranted{})
+	for _, index := range a.fanout.Grant(a.node.MonoMs()) {
+		a.router.ToSubscriber(index, subscriber.WritePermitGranted{})
 	}
 }
 
@@ -151,9 +152,9 @@ func (a *feedActor) execute(effects []feed.Effect) {
 				a.published = m.Rules
 				a.rememberSequences(m.Table.All())
 			}
-			a.router.ToSubscribers(e.Message)
+			a.router.ToSubscribers(subscriber.FromFeed{Message: e.Message})
 		case feed.ToSubscriber:
-			a.router.ToSubscriber(e.Subscriber, e.Message)
+			a.router.ToSubscriber(e.Subscriber, subscriber.FromFeed{Message: e.Message})
 		case feed.RequestImages:
 			a.router.ToBlock(e.Block, region.GetImages{Block: e.Block})
 		case feed.TellObservers:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/wire"
@@ -37,7 +38,7 @@ func (c *slowConn) Close(int, string) {}
 func TestFramesContinueAfterAPanicInARound(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // so that there is only one write slot
 	withNode(t, mem.New(), nil, func(n *testNode) {
-		crowd := make([]slowConn, 2*feed.PaceAboveViewers*len(n.router.Local.Subscribers))
+		crowd := make([]slowConn, 2*subscriber.PaceAboveViewers*len(n.router.Local.Subscribers))
 		for i := range crowd {
 			n.Receive(n.Connect(&crowd[i], player.Session{}), &wire.Subscribe{Whole: true})
 		}

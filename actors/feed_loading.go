@@ -8,6 +8,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 )
 
@@ -105,8 +106,8 @@ func (a *feedActor) receiveWhileReloading(wallMs int64, message any) {
 	case feed.CountBlocks:
 		a.execute(a.core.Receive(wallMs, m))
 	case feed.GetColour:
-		m.Answered.ColourLookedUp = true // the refusal goes out without the tile's colour
-		a.router.ToSubscriber(m.Subscriber, m.Answered)
+		withoutColour := feed.ColourReply{Session: m.Session, Refusal: m.Refusal}
+		a.router.ToSubscriber(m.Subscriber, subscriber.FromFeed{Message: withoutColour})
 	default: // the sender of a request asks again, as it must after any panic
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 )
 
@@ -17,7 +17,7 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge := func(name, help string, read func() float64) {
 		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, read))
 	}
-	counter := func(name, help string, read func(feed.SubscriberCounters) int64) {
+	counter := func(name, help string, read func(subscriber.Counters) int64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, func() float64 {
 			return float64(read(s.node.Subscribers.Total()))
 		}))
@@ -40,17 +40,17 @@ func (s *System) registerGauges(r prometheus.Registerer) {
 	gauge("placed_ws_lagging_sessions", "Sessions that wait for their sockets.",
 		func() float64 { return float64(s.node.Subscribers.Total().Lagging) })
 	counter("placed_ws_lags_total", "Times that a session's socket was full.",
-		func(c feed.SubscriberCounters) int64 { return c.Lags })
+		func(c subscriber.Counters) int64 { return c.Lags })
 	counter("placed_ws_recoveries_total", "Times that a lagging session caught up.",
-		func(c feed.SubscriberCounters) int64 { return c.Recoveries })
+		func(c subscriber.Counters) int64 { return c.Recoveries })
 	// The names of the next two metrics use other terms: a note is a reply to a client, and a resync is a repair.
 	counter("placed_ws_notes_dropped_total", "Answers dropped because a socket stayed full.",
-		func(c feed.SubscriberCounters) int64 { return c.RepliesDropped })
+		func(c subscriber.Counters) int64 { return c.RepliesDropped })
 	counter("placed_resync_requests_total", "Repairs asked for by clients.",
-		func(c feed.SubscriberCounters) int64 { return c.Repairs })
+		func(c subscriber.Counters) int64 { return c.Repairs })
 	// A resume is an attempt to continue a client's subscription from the last frame that the client got.
 	counter("placed_resumes_total", "Resumes asked for by clients.",
-		func(c feed.SubscriberCounters) int64 { return c.Resumes })
+		func(c subscriber.Counters) int64 { return c.Resumes })
 }
 
 // regionRatesMax is how many of its busiest regions a node exports as metrics. That covers a board of ten by ten

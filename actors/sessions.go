@@ -3,10 +3,10 @@ package actors
 import (
 	"context"
 
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/query"
 	"github.com/placed-board/placed/actors/internal/router"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -28,7 +28,7 @@ func (s *Sessions) Connect(conn wire.Conn, person player.Session) wire.SessionID
 	id := s.router.NewSessionID()
 	s.users.add(id, person.User)
 	s.node.Online.Add(person.User)
-	s.router.ToSubscriber(s.router.SubscriberOf(id), feed.SessionOpened{Session: id, Conn: conn, Person: person})
+	s.router.ToSubscriber(s.router.SubscriberOf(id), subscriber.SessionOpened{Session: id, Conn: conn, Person: person})
 	return id
 }
 
@@ -37,13 +37,13 @@ func (s *Sessions) Disconnect(id wire.SessionID) {
 	if userID, ok := s.users.remove(id); ok {
 		s.node.Online.Remove(userID)
 		s.router.ForgetSession(id)
-		s.router.ToSubscriber(s.router.SubscriberOf(id), feed.SessionClosed{Session: id})
+		s.router.ToSubscriber(s.router.SubscriberOf(id), subscriber.SessionClosed{Session: id})
 	}
 }
 
 // Receive passes a client's message to the session's subscriber. Use ReceivePlace for a placement. Neither blocks.
 func (s *Sessions) Receive(id wire.SessionID, message wire.ClientMessage) {
-	s.router.ToSubscriber(s.router.SubscriberOf(id), feed.FromClient{Session: id, Message: message})
+	s.router.ToSubscriber(s.router.SubscriberOf(id), subscriber.FromClient{Session: id, Message: message})
 }
 
 // ReceivePlace sends a session's placement to the shard of its user. The session's subscriber sends the answer.

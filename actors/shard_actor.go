@@ -7,10 +7,10 @@ import (
 
 	"github.com/placed-board/placed/actors/crashpoint"
 	"github.com/placed-board/placed/actors/envelope"
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -62,8 +62,8 @@ func (a *shardActor) Receive(ctx actor.Context) {
 		if a.router.OwnsShard(a.index) {
 			a.node.Shards.Set(envelope.ShardStatus{Shard: a.index}) // version 0 means "loading"
 		}
-		a.router.ToSubscribers(feed.RegisterAgain{Shard: a.index}) // the restart loses the registered sessions
-		a.node.Users.Add(-int64(len(a.users)))                     // children end with their parent
+		a.router.ToSubscribers(subscriber.RegisterAgain{Shard: a.index}) // the restart loses the registered sessions
+		a.node.Users.Add(-int64(len(a.users)))                           // children end with their parent
 		if a.holdsSlot {
 			a.store.ReleaseSlot()
 		}

@@ -1,16 +1,16 @@
 package actors
 
 import (
-	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 )
 
 // sent checks a message for a session at the moment an actor sends it.
 func (k *checker) sent(message any) {
 	switch m := message.(type) {
-	case feed.StatusChanged:
+	case subscriber.StatusChanged:
 		k.status(m.Status)
-	case feed.Answered:
+	case subscriber.Answered:
 		if isBanSession(m.Session) {
 			k.w.banAnswered(m)
 		} else if u, ok := k.w.running.shell.(*userActor); ok {

@@ -12,6 +12,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 )
 
@@ -59,7 +60,7 @@ func (e simEnv) Send(to *actor.PID, message any) {
 		return
 	}
 	switch m := message.(type) {
-	case user.Addressed, region.ApplyPlacements, shard.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.GetImages, feed.Answered, feed.StatusChanged, shard.ChunkPlanned:
+	case user.Addressed, region.ApplyPlacements, shard.PlacementsConfirmed, feed.PlacementsPublished, feed.BlockImages, region.GetImages, subscriber.Answered, subscriber.StatusChanged, shard.ChunkPlanned:
 		if !n.arriving {
 			w.check.sent(m)
 			w.send("message", func() { a.mailbox.put(m) })
@@ -67,7 +68,7 @@ func (e simEnv) Send(to *actor.PID, message any) {
 		}
 	case feed.GetTiles:
 		w.check.jobReads(w.running)
-	case feed.RegisterAgain:
+	case subscriber.RegisterAgain:
 		if !slices.Contains(w.shards, m.Shard) {
 			return
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
@@ -29,7 +30,7 @@ func (w *world) tickSome() {
 	case 2, 3:
 		n.feed.mailbox.put(feedPoll{feed.PollMs})
 	case 4:
-		w.pick(n.subscribers).mailbox.put(feed.SubscriberTick{Online: len(w.clients)})
+		w.pick(n.subscribers).mailbox.put(subscriber.Tick{Online: len(w.clients)})
 	case 5:
 		if w.chance(0.2) {
 			n.sendStatus()
@@ -105,7 +106,7 @@ func (w *world) crash(a *simActor) {
 	w.log("crash of %s, keeps its mailbox: %v", a.mailbox.name, keep)
 	a.mailbox.queue = slices.DeleteFunc(a.mailbox.queue, func(m any) bool {
 		switch m.(type) {
-		case shard.SlotGranted, region.SlotGranted, feed.WritePermitGranted, writePermitWanted, writePermitReturned:
+		case shard.SlotGranted, region.SlotGranted, subscriber.WritePermitGranted, writePermitWanted, writePermitReturned:
 			return false
 		}
 		return !keep

@@ -65,11 +65,11 @@ var mutants = map[string][]testmutant.Patch{
 	// Feed, subscribers and settings.
 	"gap in the feed ignored": {{"feed/feed.go", "c := f.ensureChunk(t.Chunk)", "OLD; if MUTANT { c.received = max(c.received, t.Sequence-1) }"}},
 	"outdated image accepted": {{
-		"feed/feed.go", "c := f.ensureChunk(image.Chunk)",
+		"feed/full_board.go", "c := f.ensureChunk(image.Chunk)",
 		"OLD; if MUTANT && image.Sequence < c.received { c.received, c.sequence = image.Sequence-1, image.Sequence-1 }",
 	}},
-	"frames of a crowd left out":            {{"feed/subscriber_backlog.go", "prepared = append(prepared, s.backlog[i].partFor(sess)...)", "if !MUTANT || s.backlog[i].settings != nil { OLD }"}},
-	"lag repaired from the node's position": {{"feed/subscriber_session.go", "sess.missed[version.Chunk] = version.Before", "if MUTANT { version.Before = version.Sequence }; OLD"}},
+	"frames of a crowd left out":            {{"subscriber/backlog.go", "prepared = append(prepared, s.backlog[i].partFor(sess)...)", "if !MUTANT || s.backlog[i].settings != nil { OLD }"}},
+	"lag repaired from the node's position": {{"subscriber/session.go", "sess.missed[version.Chunk] = version.Before", "if MUTANT { version.Before = version.Sequence }; OLD"}},
 	"settings without compare and set":      {{"settings/writer.go", "m := w.waiting[0]", "OLD; if MUTANT { m.Base = w.rules.Version() }"}},
 
 	// Shells and routing.

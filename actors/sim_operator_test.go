@@ -1,9 +1,9 @@
 package actors
 
 import (
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -105,7 +105,7 @@ func (w *world) ban() {
 }
 
 // banAnswered checks that an accepted ban was durable.
-func (w *world) banAnswered(a feed.Answered) {
+func (w *world) banAnswered(a subscriber.Answered) {
 	b := w.bans[a.Session-simBanSession]
 	if a.Outcome.Verdict == board.VerdictAccepted && !b.applied && !w.check.mayHaveWrittenBan(b) {
 		w.fail("I8", "ban of %s until %d answered, but not durable", b.user, b.untilMs)

@@ -8,6 +8,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )
@@ -44,7 +45,7 @@ func (w *world) settle() {
 		w.runUntilIdle()
 		w.check.bounds(w)
 		if w.unsettled() == "" {
-			if settledSteps++; settledSteps > 2*feed.HeartbeatMs/simQuietStepMs {
+			if settledSteps++; settledSteps > 2*subscriber.HeartbeatMs/simQuietStepMs {
 				break
 			}
 			continue
@@ -98,7 +99,7 @@ func (w *world) quietStep() {
 		}
 		n.sendStatus()
 		n.feed.mailbox.put(feedPoll{feed.PollMs})
-		n.sys.router.ToSubscribers(feed.SubscriberTick{})
+		n.sys.router.ToSubscribers(subscriber.Tick{})
 	}
 	for _, c := range w.clients {
 		c.quietStep()

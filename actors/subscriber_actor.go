@@ -6,21 +6,22 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/wire"
 )
 
-// subscriberActor is the shell around feed.Subscriber.
+// subscriberActor is the shell around subscriber.Subscriber.
 type subscriberActor struct {
 	*shells
 	index int
-	core  *feed.Subscriber
+	core  *subscriber.Subscriber
 	conns map[wire.SessionID]wire.Conn // outlives a panic of the actor, so that its replacement can close them
 }
 
 // Receive implements actor.Actor.
 func (a *subscriberActor) Receive(ctx actor.Context) {
 	wallMs, _ := a.node.Clock.Now()
-	_, isTick := ctx.Message().(feed.SubscriberTick)
+	_, isTick := ctx.Message().(subscriber.Tick)
 	if !isTick || len(a.conns) > 0 { // the heartbeats of open sessions need ticks at the full rate
 		a.active.subscribers.record()
 	}
@@ -29,24 +30,28 @@ func (a *subscriberActor) Receive(ctx actor.Context) {
 		a.start()
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("subscriber").Inc()
-	case feed.SessionOpened:
+	case subscriber.SessionOpened:
 		a.conns[m.Session] = m.Conn
 		a.execute(a.core.Receive(wallMs, m))
-	case feed.SessionClosed:
+	case subscriber.SessionClosed:
 		delete(a.conns, m.Session)
 		a.execute(a.core.Receive(wallMs, m))
-	case feed.FramePublished:
-		a.receiveTimed(wallMs, m)
-	case feed.WritePermitGranted:
+	case subscriber.FromFeed:
+		if _, isFrame := m.Message.(feed.FramePublished); isFrame {
+			a.receiveTimed(wallMs, m)
+		} else {
+			a.execute(a.core.Receive(wallMs, m))
+		}
+	case subscriber.WritePermitGranted:
 		// Return the permit even after a panic. A lost permit could stop all other subscribers from writing.
 		defer a.returnPermit(a.node.MonoMs())
 		a.receiveTimed(wallMs, m)
-	case feed.SubscriberTick:
+	case subscriber.Tick:
 		a.execute(a.core.Receive(wallMs, m))
 		counters := a.core.Counters()
 		counters.Lagging = int64(a.core.Lagging())
 		a.node.Subscribers[a.index].Store(&counters)
-	case feed.SubscriberMessage:
+	case subscriber.Message:
 		a.execute(a.core.Receive(wallMs, m))
 	}
 }
@@ -57,7 +62,7 @@ func (a *subscriberActor) returnPermit(startMs int64) {
 }
 
 // receiveTimed handles a message that may cause a write to every session, and records how long that takes.
-func (a *subscriberActor) receiveTimed(wallMs int64, m feed.SubscriberMessage) {
+func (a *subscriberActor) receiveTimed(wallMs int64, m subscriber.Message) {
 	start, sends := time.Now(), a.core.Counters().Sends
 	a.execute(a.core.Receive(wallMs, m))
 	if a.core.Counters().Sends > sends {
@@ -72,19 +77,19 @@ func (a *subscriberActor) start() {
 		conn.Close(wire.CloseRestart, "subscriber restarted")
 		delete(a.conns, id)
 	}
-	hello := feed.NodeHello{Epoch: a.node.Meta.Epoch, Incarnation: a.node.Self.Incarnation}
-	a.core = feed.NewSubscriber(a.index, a.node.Self, hello, a.node.Rules(), a.paceAboveViewers)
+	hello := subscriber.NodeHello{Epoch: a.node.Meta.Epoch, Incarnation: a.node.Self.Incarnation}
+	a.core = subscriber.New(a.index, a.node.Self, hello, a.node.Rules(), a.paceAboveViewers)
 	a.router.ToFeed(feed.GetSequences{Subscriber: a.index})
 }
 
-func (a *subscriberActor) execute(effects []feed.SubscriberEffect) {
+func (a *subscriberActor) execute(effects []subscriber.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
-		case feed.RequestWritePermit:
+		case subscriber.RequestWritePermit:
 			a.node.Env.Send(a.router.Local.Feed, writePermitWanted{a.index})
-		case feed.ToFeed:
+		case subscriber.ToFeed:
 			a.router.ToFeed(e.Message)
-		case feed.ToShard:
+		case subscriber.ToShard:
 			a.router.ToUser(e.User, e.Message)
 		}
 	}

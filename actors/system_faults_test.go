@@ -14,6 +14,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -34,7 +35,7 @@ func TestActorsReloadAfterAPanic(t *testing.T) {
 			{"shard", func() { n.router.ToShard(shard, router.GetUnfinished{}) }},
 			{"region", func() { n.router.ToBlock(block, region.GetTile{}) }},
 			{"feed", func() { n.router.ToFeed(feed.GetBody{}) }},
-			{"subscriber", func() { n.router.ToSubscriber(0, feed.SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
+			{"subscriber", func() { n.router.ToSubscriber(0, subscriber.SessionOpened{Session: 1 << 40, Conn: brokenConn{}}) }},
 		} {
 			before := n.counter("placed_actor_restarts_total", crash.kind)
 			crash.do()

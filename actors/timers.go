@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 )
 
 // How often actors check their timeouts.
@@ -67,8 +68,8 @@ func (s *System) startTimers() {
 			s.repeat(s.atNextPublish, s.router.PublishToPeers)
 		}
 	}
-	s.tickWhileActive(s.active.subscribers, always(feed.SubscriberTickMs), func(int64) {
-		s.router.ToSubscribers(feed.SubscriberTick{Online: s.Reader.Online(), Outage: s.Reader.Outage()})
+	s.tickWhileActive(s.active.subscribers, always(subscriber.TickMs), func(int64) {
+		s.router.ToSubscribers(subscriber.Tick{Online: s.Reader.Online(), Outage: s.Reader.Outage()})
 	})
 	s.tickWhileActive(s.active.feed, s.feedPollMs, func(afterMs int64) { env.Send(local.Feed, feedPoll{afterMs}) })
 	s.repeat(func() <-chan time.Time { return atNextMultiple(membership.HealthEveryMs) }, s.health.Check)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
@@ -28,7 +28,7 @@ func (a *userActor) Receive(ctx actor.Context) {
 	case *actor.Restarting:
 		a.node.Metrics.Restarts.WithLabelValues("user").Inc()
 		shard, _ := userOf(ctx.Self().GetId())
-		a.router.ToSubscribers(feed.RegisterAgain{Shard: shard}) // the restart loses the registered sessions
+		a.router.ToSubscribers(subscriber.RegisterAgain{Shard: shard}) // the restart loses the registered sessions
 	case *actor.Stopping:
 		toForward, effects := a.core.Leave()
 		a.execute(ctx, effects)

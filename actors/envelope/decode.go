@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -260,7 +261,7 @@ func (d *decoder) toSession(kind messageKind) any {
 		if kind == kindUserStatusWithTurns {
 			s.Turns = d.turns()
 		}
-		t.Message = feed.StatusChanged{Session: t.To, Status: s}
+		t.Message = subscriber.StatusChanged{Session: t.To, Status: s}
 		return t
 	}
 	o := board.PlaceOutcome{
@@ -275,7 +276,7 @@ func (d *decoder) toSession(kind messageKind) any {
 	if !o.Chunk.Valid() {
 		d.fail()
 	}
-	t.Message = feed.Answered{Session: t.To, Outcome: o}
+	t.Message = subscriber.Answered{Session: t.To, Outcome: o}
 	return t
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -245,7 +246,7 @@ func (e *encoder) facts(facts player.Facts) {
 
 func (e *encoder) toSession(t ToSession) {
 	switch m := t.Message.(type) {
-	case feed.Answered:
+	case subscriber.Answered:
 		o := &m.Outcome
 		e.kind(kindFor(o.Turns, kindAnswered, kindAnsweredWithTurns))
 		e.fixed64(uint64(t.To))
@@ -259,7 +260,7 @@ func (e *encoder) toSession(t ToSession) {
 		e.int(o.WaitMs)
 		e.uint(o.NextTurn)
 		e.turns(o.Turns)
-	case feed.StatusChanged:
+	case subscriber.StatusChanged:
 		e.kind(kindFor(m.Status.Turns, kindUserStatus, kindUserStatusWithTurns))
 		e.fixed64(uint64(t.To))
 		e.text(string(m.Status.User))

@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
@@ -54,18 +55,18 @@ func envelopeCases() map[string]any {
 		"ban":               user.Addressed{User: "ann", Message: user.SetBan{User: "ann", UntilMs: board.BannedForever, ReplyTo: ref, Note: &store.BanNote{By: "op", Why: "spam", AtMs: 5}}},
 		"ban with a reason": user.Addressed{User: "ann", Message: user.SetBan{User: "ann", UntilMs: 9, ReplyTo: ref, Note: &store.BanNote{By: "op", Why: "spam", Reason: "Be kind.", AtMs: 5}}},
 		"unban":             user.Addressed{User: "ann", Message: user.SetBan{User: "ann", ReplyTo: ref}},
-		"answered": ToSession{To: 5, Message: feed.Answered{Session: 5, Outcome: board.PlaceOutcome{
+		"answered": ToSession{To: 5, Message: subscriber.Answered{Session: 5, Outcome: board.PlaceOutcome{
 			Verdict: board.VerdictAccepted, Turn: 3, Nonce: 42, At: tile, Colour: 7, Chunk: chunk, Sequence: 1 << 40, WaitMs: 300_000, NextTurn: 4,
 		}}},
-		"refused": ToSession{To: 5, Message: feed.Answered{Session: 5, Outcome: board.PlaceOutcome{
+		"refused": ToSession{To: 5, Message: subscriber.Answered{Session: 5, Outcome: board.PlaceOutcome{
 			Verdict: board.VerdictRefused, Code: board.CodeCooldown, At: tile, TrueColour: true, Colour: 200, WaitMs: -1,
 		}}},
-		"refused by a newer node": ToSession{To: 5, Message: feed.Answered{Session: 5, Outcome: board.PlaceOutcome{
+		"refused by a newer node": ToSession{To: 5, Message: subscriber.Answered{Session: 5, Outcome: board.PlaceOutcome{
 			Verdict: board.VerdictRefused, Code: 200, At: tile, WaitMs: 9,
 		}}},
-		"status":            ToSession{To: 5, Message: feed.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
-		"status with turns": ToSession{To: 5, Message: feed.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, Turns: board.Turns{Count: 100}}}},
-		"answered with turns": ToSession{To: 5, Message: feed.Answered{Session: 5, Outcome: board.PlaceOutcome{
+		"status":            ToSession{To: 5, Message: subscriber.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, WaitMs: 9, BannedUntil: 1}}},
+		"status with turns": ToSession{To: 5, Message: subscriber.StatusChanged{Session: 5, Status: board.UserStatus{User: "ann", Turn: 4, Turns: board.Turns{Count: 100}}}},
+		"answered with turns": ToSession{To: 5, Message: subscriber.Answered{Session: 5, Outcome: board.PlaceOutcome{
 			Turn: 3, At: tile, WaitMs: 9, NextTurn: 4, Turns: board.Turns{NextMs: 9},
 		}}},
 		"charges": region.ApplyPlacements{Shard: 64, Block: tile.Block(), LowWater: 8, SettingsVersion: 2, From: "h:1", NoForward: true, Placements: []store.OutboxRecord{pending(64, 8, tile), pending(64, 9, tile)}},

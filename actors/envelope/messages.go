@@ -7,6 +7,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
@@ -113,7 +114,7 @@ const (
 // ToSession carries an answer to a session or a waiting request of another node.
 type ToSession struct {
 	To      wire.SessionID
-	Message feed.SubscriberMessage // Answered or StatusChanged
+	Message subscriber.Message // Answered or StatusChanged
 }
 
 // NewJobsReply returns the answer to a JobRequest. err may be nil.

@@ -1,12 +1,12 @@
-// Package feed sends committed placements to all viewers.
+// Package feed combines the regions into the full board, and encodes its changes once for all subscribers of a node.
 //
-// Begin with feed.go. [Feed] keeps the node's copy of the board. About every 100 ms, it encodes the changes once, as a
-// frame. Each [Subscriber] writes that frame to its share of the node's sessions (websocket connections). A viewer is a
-// session that has subscribed to frames. With many viewers (a crowd), [Fanout] decides when each subscriber may write.
+// Begin with feed.go. [Feed] keeps the node's copy of the full board (full_board.go). About every 100 ms, it encodes the
+// changes as a frame, which package subscriber writes to the sessions. With many viewers (a crowd), [Fanout] decides
+// when each subscriber may write.
 //
 // These terms come from the protocol (docs/protocol.md):
-//   - The protocol calls a frame's number its tick, so every field named Tick holds a frame number. The messages
-//     [Tick] and [SubscriberTick] are different: they come from timers.
+//   - The protocol calls a frame's number its tick, so every field named Tick holds a frame number. The message [Tick]
+//     is different: it comes from a timer.
 //   - A chunk is 50x50 tiles. Its sequence is the number of its latest placement, counting from 1.
 //   - A frame has a section for each changed chunk. A section is a run (every placement), a patch (the last colour of
 //     each changed tile) or an image (all tiles; its kind is [wire.SectionSet]).
@@ -17,9 +17,6 @@
 //     resumes by a rewind: it gets a base from some seconds ago, and all frames since.
 //   - A [wire.Prepared] is an encoded message, ready for the socket.
 //
-// A reply is a message to one client that no repair can replace, such as [wire.Hello], a status, or the answer to a
-// placement. The types named ...Reply are different: the feed sends them to a subscriber.
-//
-// Feed, Subscriber and Fanout are cores: they read no clock, and their only I/O is [wire.Conn], which never blocks.
-// Their shells, actors/feed_actor.go and actors/subscriber_actor.go, carry out their effects.
+// Feed and Fanout are cores: they read no clock and do no I/O. Their shell, actors/feed_actor.go, carries out their
+// effects.
 package feed

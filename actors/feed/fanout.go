@@ -7,16 +7,16 @@ import "math"
 const (
 	// PollMs is the time between calls of Fanout.Poll in a crowd. Without a crowd, that time is TickMs.
 	PollMs = 25
-	// roundMsMax limits the length of a round. Only an overloaded machine reaches this limit. It is below
+	// RoundMsMax limits the length of a round. Only an overloaded machine reaches this limit. It is below
 	// heartbeatMsMax, so that heartbeats can share a write with frames.
-	roundMsMax = 16_000
-	// On a node with at most SmallCrowd sessions, smallRoundMsMax replaces roundMsMax. With so few sessions, longer
+	RoundMsMax = 16_000
+	// On a node with at most SmallCrowd sessions, smallRoundMsMax replaces RoundMsMax. With so few sessions, longer
 	// rounds would save little processor time.
 	SmallCrowd      = 3000
 	smallRoundMsMax = 250
-	// In long rounds, the time between frames grows, so that one write carries about framesPerWrite frames. A longer
+	// In long rounds, the time between frames grows, so that one write carries about FramesPerWrite frames. A longer
 	// interval would delay changes, and a shorter one would spend more bytes on frame headers.
-	framesPerWrite = 8
+	FramesPerWrite = 8
 
 	// A round lasts as long as its writes, times a factor. The factor is stretchIdle on idle processors, and grows by
 	// up to stretchLate as more polls are late.
@@ -77,7 +77,7 @@ func (f *Fanout) Poll(nowMs, afterMs int64, sessions int) bool {
 	f.polledMs = nowMs
 	f.roundMs = f.roundLength(sessions)
 
-	dueMs := f.frameMs + max(TickMs, int64(f.roundMs)/framesPerWrite)
+	dueMs := f.frameMs + max(TickMs, int64(f.roundMs)/FramesPerWrite)
 	if nowMs < dueMs-afterMs/2 { // a later poll will be nearer to dueMs
 		return false
 	}
@@ -92,7 +92,7 @@ func (f *Fanout) roundLength(sessions int) float64 {
 	if sessions <= SmallCrowd {
 		return min(roundMs, smallRoundMsMax)
 	}
-	return min(roundMs, roundMsMax)
+	return min(roundMs, RoundMsMax)
 }
 
 // Ask notes that a subscriber wants a permit.

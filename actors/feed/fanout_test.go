@@ -74,7 +74,7 @@ func TestFanoutAdaptsToCrowdAndMachine(t *testing.T) {
 		roundMs, tickMs int64
 	}{
 		{"a busy machine", 20, tooLate, 7000, 880},
-		{"an overloaded machine", 80, tooLate, roundMsMax, 2000},
+		{"an overloaded machine", 80, tooLate, RoundMsMax, 2000},
 		{"an idle machine", 20, onTime, 640, TickMs},
 		{"writes that take longer than any round", 2000, tooLate, 32_000, 2000},
 		{"quick writes", 1, onTime, TickMs, TickMs},

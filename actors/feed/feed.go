@@ -121,7 +121,7 @@ func (f *Feed) Receive(wallMs int64, message Message) []Effect {
 		reply := SequencesReply{Tick: f.frameNumber, Rules: f.rules, Table: f.table, Hashes: f.hashes}
 		f.emit(ToSubscriber{m.Subscriber, reply})
 	case GetColour:
-		f.emit(ToSubscriber{m.Subscriber, f.withColour(m.Answered)})
+		f.emit(ToSubscriber{m.Subscriber, f.colour(m)})
 	case GetBody:
 		m.Reply(f.body())
 	case GetTiles:
@@ -166,20 +166,6 @@ func (f *Feed) placementsPublished(wallMs int64, m PlacementsPublished) {
 			c.highestSeen = max(c.highestSeen, t.Sequence)
 			f.requestImages(wallMs, m.Block)
 		}
-	}
-}
-
-// blockImages keeps each image that is newer than the feed's chunk.
-func (f *Feed) blockImages(wallMs int64, m BlockImages) {
-	for _, image := range m.Chunks {
-		c := f.ensureChunk(image.Chunk)
-		if image.Sequence > c.received {
-			c.addImage(wallMs, image)
-			f.markDirty(c)
-		}
-	}
-	if !f.hasGap(m.Block) {
-		delete(f.gaps, m.Block)
 	}
 }
 

@@ -127,11 +127,11 @@ func TestFeedResumes(t *testing.T) {
 		want int
 	}{{5, 0}, {3, 2}, {0, 5}} {
 		m := f.resume(c.tick)
-		if len(m) != c.want+1 || decode[*wire.Base](t, m[c.want]).Tick != 5 {
+		if len(m) != c.want+1 || coretest.Decode[*wire.Base](t, m[c.want]).Tick != 5 {
 			t.Fatalf("resume from %d = %+v, want %d frames", c.tick, m, c.want)
 		}
 		for i, prepared := range m[:c.want] {
-			if frame := decode[*wire.Frame](t, prepared); frame.Tick != c.tick+uint64(i)+1 {
+			if frame := coretest.Decode[*wire.Frame](t, prepared); frame.Tick != c.tick+uint64(i)+1 {
 				t.Errorf("message %d after tick %d has tick %d", i, c.tick, frame.Tick)
 			}
 		}
@@ -139,10 +139,10 @@ func TestFeedResumes(t *testing.T) {
 	if f.resume(6) != nil {
 		t.Error("resumed from a future tick")
 	}
-	f.nowMs += ringAgeMsMax - 3*TickMs
+	f.nowMs += RingAgeMsMax - 3*TickMs
 	f.tick()
 	if f.resume(1) != nil || f.resume(3) == nil {
-		t.Error("the ring does not hold exactly the frames of the last ringAgeMsMax")
+		t.Error("the ring does not hold exactly the frames of the last RingAgeMsMax")
 	}
 	f.applySettings(nil)
 	if f.resume(5) != nil {
@@ -202,7 +202,7 @@ func TestFeedShrinksAndGrows(t *testing.T) {
 	if len(chunks) != 1 || chunks[0].Chunk != chunk0 || got.Hashes == whole || got.Tick != 1 {
 		t.Fatalf("after shrinking: got %+v, want only chunk 0 and new hashes", got)
 	}
-	if c := decode[*wire.SettingsChanged](t, got.Prepared); c.Settings.Width != 100 || c.Tick != 1 {
+	if c := coretest.Decode[*wire.SettingsChanged](t, got.Prepared); c.Settings.Width != 100 || c.Tick != 1 {
 		t.Fatalf("got %+v, want width 100 at tick 1", c)
 	}
 	f.publish(farChunk, 2, tile(3, 3))
@@ -256,17 +256,17 @@ func TestFeedReturnsTilesAndColours(t *testing.T) {
 	if now.Sequence != 2 || now.Tiles[51] != 7 || empty.Tiles != nil {
 		t.Fatalf("got sequence %d and %+v, want 2 and an empty chunk", now.Sequence, empty)
 	}
-	colour := func(p board.Point) Answered {
-		m := coretest.One[ToSubscriber](t, f.send(GetColour{Subscriber: 2, Answered: Answered{Session: 4, Outcome: board.PlaceOutcome{At: p, Colour: 7}}}))
-		return m.Message.(Answered)
+	colour := func(p board.Point) ColourReply {
+		request := GetColour{Subscriber: 2, Session: 4, Refusal: board.PlaceOutcome{At: p, Colour: 7}}
+		return coretest.One[ToSubscriber](t, f.send(request)).Message.(ColourReply)
 	}
-	if a := colour(board.Point{X: 1, Y: 1}); !a.ColourLookedUp || !a.Outcome.TrueColour || a.Outcome.Colour != 1 || a.Session != 4 {
+	if a := colour(board.Point{X: 1, Y: 1}); !a.Known || a.Colour != 1 || a.Refusal.Colour != 7 || a.Session != 4 {
 		t.Errorf("got %+v, want colour 1, as in the newest frame", a)
 	}
-	if a := colour(board.Point{X: 60, Y: 60}); !a.Outcome.TrueColour || a.Outcome.Colour != 0 {
+	if a := colour(board.Point{X: 60, Y: 60}); !a.Known || a.Colour != 0 {
 		t.Errorf("got %+v, want colour 0 in a chunk without placements", a)
 	}
-	if a := colour(board.Point{X: 500, Y: 1}); !a.ColourLookedUp || a.Outcome.TrueColour {
+	if a := colour(board.Point{X: 500, Y: 1}); a.Known {
 		t.Errorf("got %+v, want no colour for a tile off the board", a)
 	}
 }

@@ -8,11 +8,8 @@ import (
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/wire"
 )
-
-const alice = board.UserID("alice")
 
 // feedFixture is a feed core with the time and the rules of its messages. The board is 120x120: chunks 0..2 by 0..2.
 type feedFixture struct {
@@ -50,7 +47,7 @@ func (f *feedFixture) image(chunk board.ChunkID, sequence uint64, tiles ...wire.
 func (f *feedFixture) tick() []wire.Section {
 	for _, e := range coretest.Only[ToSubscribers](f.tickEffects()) {
 		if m, ok := e.Message.(FramePublished); ok {
-			frame := decode[*wire.Frame](f.t, m.Whole)
+			frame := coretest.Decode[*wire.Frame](f.t, m.Whole)
 			if frame.Tick != m.Tick || len(m.Versions) != len(frame.Sections) {
 				f.t.Fatalf("frame %d has %d sections, its message says %d and %d", frame.Tick, len(frame.Sections), m.Tick, len(m.Versions))
 			}
@@ -58,20 +55,6 @@ func (f *feedFixture) tick() []wire.Section {
 		}
 	}
 	return nil
-}
-
-// decode decodes a prepared message.
-func decode[T wire.ServerMessage](t *testing.T, m wire.Prepared) T {
-	t.Helper()
-	decoded, err := wire.DecodeServer(coretest.Payload(m))
-	if err != nil {
-		t.Fatal(err)
-	}
-	x, ok := decoded.(T)
-	if !ok {
-		t.Fatalf("want %T, got %+v", *new(T), decoded)
-	}
-	return x
 }
 
 func (f *feedFixture) repair(chunks ...wire.ChunkAt) []wire.Section {
@@ -82,7 +65,7 @@ func (f *feedFixture) repair(chunks ...wire.ChunkAt) []wire.Section {
 	if m.Prepared == nil {
 		return nil
 	}
-	frame := decode[*wire.Frame](f.t, m.Prepared)
+	frame := coretest.Decode[*wire.Frame](f.t, m.Prepared)
 	if !frame.Repair {
 		f.t.Fatal("the frame is not marked as a repair")
 	}
@@ -121,130 +104,4 @@ func sameSection(a wire.Section, b wire.Section) bool {
 func (f *feedFixture) tickEffects() []Effect {
 	f.nowMs += TickMs
 	return f.send(Tick{})
-}
-
-// testConn is a socket that accepts every write. While it is stalled, it buffers one and refuses the rest.
-type testConn struct {
-	sent    []wire.Prepared
-	tail    wire.Prepared
-	stalled bool
-	closed  int
-}
-
-func (c *testConn) Send(m wire.Prepared) wire.WriteStatus {
-	switch {
-	case c.closed != 0:
-		return wire.WriteClosed
-	case c.Flush() != wire.WriteDone:
-		return wire.WriteBusy
-	case c.stalled:
-		c.tail = m
-		return wire.WriteKept
-	}
-	c.sent = append(c.sent, m)
-	return wire.WriteDone
-}
-
-func (c *testConn) Flush() wire.WriteStatus {
-	if c.tail != nil && c.stalled {
-		return wire.WriteKept
-	}
-	if c.tail != nil {
-		c.sent = append(c.sent, c.tail)
-		c.tail = nil
-	}
-	return wire.WriteDone
-}
-
-func (c *testConn) Close(code int, _ string) { c.closed = code }
-
-// take decodes and removes the messages sent so far.
-func (c *testConn) take(t *testing.T) []wire.ServerMessage {
-	t.Helper()
-	var out []wire.ServerMessage
-	for _, m := range coretest.Split(slices.Concat(c.sent...)) {
-		decoded, err := wire.DecodeServer(coretest.Payload(m))
-		if err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, decoded)
-	}
-	c.sent = nil
-	return out
-}
-
-// subscriberFixture is a subscriber core connected to a real feed core, which answers at once.
-type subscriberFixture struct {
-	feedFixture
-	sub      *Subscriber
-	feedDown bool // the feed does not answer
-}
-
-func newSubscriberFixture(t *testing.T) *subscriberFixture {
-	f := &subscriberFixture{feedFixture: *newFeedFixture(t)}
-	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, PaceAboveViewers)
-	f.toFeed(GetSequences{})
-	return f
-}
-
-// toSubscriber delivers a message, passes the resulting requests to the feed, and returns the messages for shards.
-func (f *subscriberFixture) toSubscriber(m SubscriberMessage) []ToShard {
-	effects := slices.Clone(f.sub.Receive(f.nowMs, m))
-	for _, e := range coretest.Only[ToFeed](effects) {
-		if !f.feedDown {
-			f.toFeed(e.Message)
-		}
-	}
-	return coretest.Only[ToShard](effects)
-}
-
-// toFeed delivers a message, and passes the feed's output to the subscriber.
-func (f *subscriberFixture) toFeed(m Message) {
-	for _, e := range f.feedFixture.send(m) {
-		switch e := e.(type) {
-		case ToSubscribers:
-			f.toSubscriber(e.Message)
-		case ToSubscriber:
-			f.toSubscriber(e.Message)
-		case RequestImages, TellObservers:
-		}
-	}
-}
-
-func (f *subscriberFixture) frame(chunk board.ChunkID, sequence uint64, tiles ...wire.Tile) {
-	f.publish(chunk, sequence, tiles...)
-	f.nowMs += TickMs
-	f.toFeed(Tick{})
-}
-
-func (f *subscriberFixture) open(id wire.SessionID, userID board.UserID) *testConn {
-	c := &testConn{}
-	f.toSubscriber(SessionOpened{Session: id, Conn: c, Person: player.Session{User: userID, Name: board.Name(userID)}})
-	return c
-}
-
-// openViewer opens a session of the whole board and discards its first messages.
-func (f *subscriberFixture) openViewer(id wire.SessionID) *testConn {
-	c := f.open(id, "")
-	f.toSubscriber(FromClient{Session: id, Message: &wire.Subscribe{Whole: true}})
-	c.sent = nil
-	return c
-}
-
-func (f *subscriberFixture) change(change func(*board.Settings)) {
-	f.rules = coretest.Rules(f.rules, change)
-	f.toFeed(SettingsChanged{f.rules})
-	f.toFeed(Tick{})
-}
-
-// onlyMessage returns the only message, which is of the wanted type.
-func onlyMessage[T wire.ServerMessage](t *testing.T, messages []wire.ServerMessage) T {
-	t.Helper()
-	if len(messages) == 1 {
-		if m, ok := messages[0].(T); ok {
-			return m
-		}
-	}
-	t.Fatalf("want one %T, got %+v", *new(T), messages)
-	return *new(T)
 }

@@ -42,8 +42,8 @@ func extend[T any](s []T, length int) []T {
 	return append(s, make([]T, max(0, length-len(s)))...)
 }
 
-// at returns the version of a chunk. Its Sequence is 0 if the chunk has no placements, or is outside the board.
-func (t Table) at(id board.ChunkID) ChunkVersion {
+// At returns the version of a chunk. Its Sequence is 0 if the chunk has no placements, or is outside the board.
+func (t Table) At(id board.ChunkID) ChunkVersion {
 	var entry tableEntry
 	if id.Row() < len(t.rows) && id.Col() < len(t.rows[id.Row()]) {
 		entry = t.rows[id.Row()][id.Col()]
@@ -56,7 +56,7 @@ func (t Table) All() iter.Seq[ChunkVersion] {
 	return func(yield func(ChunkVersion) bool) {
 		for row, entries := range t.rows {
 			for col, entry := range entries {
-				if entry.sequence > 0 && !yield(t.at(board.NewChunkID(col, row))) {
+				if entry.sequence > 0 && !yield(t.At(board.NewChunkID(col, row))) {
 					return
 				}
 			}
@@ -64,8 +64,8 @@ func (t Table) All() iter.Seq[ChunkVersion] {
 	}
 }
 
-// base encodes the sequences of the chunks that a session follows, as a wire.Base. tick is the table's frame number.
-func (t Table) base(tick uint64, follows func(board.ChunkID) bool) wire.Prepared {
+// Base encodes the sequences of the chunks that a session follows, as a wire.Base. tick is the table's frame number.
+func (t Table) Base(tick uint64, follows func(board.ChunkID) bool) wire.Prepared {
 	base := wire.Base{Tick: tick}
 	for version := range t.All() {
 		if follows(version.Chunk) {

@@ -95,3 +95,17 @@ func Split(b wire.Prepared) (messages []wire.Prepared) {
 	}
 	return messages
 }
+
+// Decode decodes a prepared message, which must be a T.
+func Decode[T wire.ServerMessage](t *testing.T, m wire.Prepared) T {
+	t.Helper()
+	decoded, err := wire.DecodeServer(Payload(m))
+	if err != nil {
+		t.Fatal(err)
+	}
+	x, ok := decoded.(T)
+	if !ok {
+		t.Fatalf("want %T, got %+v", *new(T), decoded)
+	}
+	return x
+}

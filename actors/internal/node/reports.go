@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 )
 
@@ -116,11 +117,11 @@ func (s *ShardStatuses) Settled(version uint64) bool {
 }
 
 // SubscriberCounters holds the newest counters of each subscriber.
-type SubscriberCounters []atomic.Pointer[feed.SubscriberCounters]
+type SubscriberCounters []atomic.Pointer[subscriber.Counters]
 
 // Total returns the sum of all subscribers' counters.
-func (s SubscriberCounters) Total() feed.SubscriberCounters {
-	var total feed.SubscriberCounters
+func (s SubscriberCounters) Total() subscriber.Counters {
+	var total subscriber.Counters
 	for i := range s {
 		if c := s[i].Load(); c != nil {
 			total.Add(c)

@@ -50,7 +50,7 @@ func (o *Operator) Status(context.Context) board.Status {
 	// A frozen board refuses new placements, but unfinished placements still appear. It is fully frozen once they have.
 	st.FrozenFully = rules.Settings().Frozen && st.InForce && unfinishedWithOldSettings == 0
 	total := o.node.Subscribers.Total()
-	// feed.SubscriberCounters explains these counters. A tick is a frame.
+	// subscriber.Counters explains these counters. A tick is a frame.
 	st.Counters = map[string]int64{
 		"sends":         total.Sends,
 		"send_bytes":    total.SendBytes,

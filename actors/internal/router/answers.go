@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors/envelope"
-	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -43,22 +43,22 @@ func (r *Router) Answer(to user.SessionRef, outcome board.PlaceOutcome) {
 	if to.Node == r.node.Self.Address {
 		r.reserved.answer(to.Session, outcome)
 	}
-	r.toSession(to, feed.Answered{Session: to.Session, Outcome: outcome})
+	r.toSession(to, subscriber.Answered{Session: to.Session, Outcome: outcome})
 }
 
 // RefuseUnsent refuses a request of a local session that never went through Place. So it settles no reservation.
 func (r *Router) RefuseUnsent(to user.SessionRef, request board.PlaceRequest, code board.Code) {
 	refusal := Refusal(request, code, 0)
 	r.node.Metrics.CountAnswer(&refusal)
-	r.toSession(to, feed.Answered{Session: to.Session, Outcome: refusal})
+	r.toSession(to, subscriber.Answered{Session: to.Session, Outcome: refusal})
 }
 
 // Status delivers a user's status to a session or waiter on any node.
 func (r *Router) Status(to user.SessionRef, status board.UserStatus) {
-	r.toSession(to, feed.StatusChanged{Session: to.Session, Status: status})
+	r.toSession(to, subscriber.StatusChanged{Session: to.Session, Status: status})
 }
 
-func (r *Router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
+func (r *Router) toSession(to user.SessionRef, message subscriber.Message) {
 	if to.Node != r.node.Self.Address {
 		r.send(to.Node, "subscriber", envelope.ToSession{To: to.Session, Message: message})
 		return
@@ -68,8 +68,8 @@ func (r *Router) toSession(to user.SessionRef, message feed.SubscriberMessage) {
 
 // toLocalSession delivers a message to a session or waiter of this node. It first records the answer to a placement,
 // which may turn a refusal into "unknown" (see remotePlacements.recordAnswer).
-func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessage) {
-	if m, ok := message.(feed.Answered); ok && to&banBit == 0 {
+func (r *Router) toLocalSession(to wire.SessionID, message subscriber.Message) {
+	if m, ok := message.(subscriber.Answered); ok && to&banBit == 0 {
 		m.Outcome = r.recordAnswer(to, m.Outcome)
 		message = m
 	}
@@ -83,11 +83,11 @@ func (r *Router) toLocalSession(to wire.SessionID, message feed.SubscriberMessag
 	}
 	w := found.(waiter)
 	switch m := message.(type) {
-	case feed.Answered:
+	case subscriber.Answered:
 		if w.outcome != nil {
 			w.outcome(m.Outcome)
 		}
-	case feed.StatusChanged:
+	case subscriber.StatusChanged:
 		if w.status != nil {
 			w.status(m.Status)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 )
 
@@ -85,7 +86,7 @@ func (r *Router) ApplyView() ViewChange {
 	r.node.Env.After(RegisterAgainMs*time.Millisecond, func() {
 		r.resendOrphans(true /* includeResent */)
 		for _, shard := range movedShards {
-			r.ToSubscribers(feed.RegisterAgain{Shard: shard})
+			r.ToSubscribers(subscriber.RegisterAgain{Shard: shard})
 		}
 	})
 	return change
@@ -97,7 +98,7 @@ func (r *Router) ApplyView() ViewChange {
 func (r *Router) RegisterSessionsAgain() {
 	r.node.Env.After(RegisterAgainMs*time.Millisecond, func() {
 		for shard := range board.Shards {
-			r.ToSubscribers(feed.RegisterAgain{Shard: shard})
+			r.ToSubscribers(subscriber.RegisterAgain{Shard: shard})
 		}
 	})
 }

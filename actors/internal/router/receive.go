@@ -10,6 +10,7 @@ import (
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/actors/shard"
+	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )
@@ -52,7 +53,7 @@ func (r *Router) Receive(message any) {
 		r.reserved.begin(m.To, m.Turn, m.Nonce)
 		r.remote.turnBegun(m)
 	case envelope.ToSession:
-		if answered, ok := m.Message.(feed.Answered); ok {
+		if answered, ok := m.Message.(subscriber.Answered); ok {
 			r.reserved.answer(m.To, answered.Outcome)
 		}
 		r.toLocalSession(m.To, m.Message)

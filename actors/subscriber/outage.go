@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 // This file tells sessions when an outage of the store interrupts painting, and when that is over.
 

@@ -1,8 +1,9 @@
-package feed
+package subscriber
 
 import (
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -11,8 +12,8 @@ import (
 
 // Bounds of a session.
 const (
-	// SubscriberTickMs is the time between two SubscriberTick messages.
-	SubscriberTickMs = 250
+	// TickMs is the time between two Tick messages.
+	TickMs = 250
 	// sessionRepliesMax is how many replies of a session can wait for a full socket. Beyond that, the oldest reply is
 	// dropped and counted, and the client retries its request.
 	sessionRepliesMax = 16
@@ -21,7 +22,7 @@ const (
 	feedTimeoutMs = 1000
 	// PaceAboveViewers is the default number of viewers above which a subscriber has a crowd. In a crowd, the
 	// subscriber waits for write permits. The same number limits the sessions, subscribed or not, that may all register
-	// with their user actors at once (see subscriber_register.go).
+	// with their user actors at once (see register.go).
 	PaceAboveViewers = 32
 )
 
@@ -47,7 +48,7 @@ type Subscriber struct {
 	// The board as of the newest frame.
 	frameNumber      uint64
 	hashes           board.Hashes
-	table            Table
+	table            feed.Table
 	hasTable         bool          // the feed has sent the complete table
 	tableRequestedMs int64         // when GetSequences was last retried
 	wholeBase        wire.Prepared // table as a wire.Base; nil until a session needs it
@@ -63,18 +64,18 @@ type Subscriber struct {
 	joined  map[span]wire.Prepared // caches concatenated updates of the backlog; see join
 
 	online             int    // people connected to all nodes, for heartbeats
-	outage             bool   // as of the last SubscriberTick
+	outage             bool   // as of the last Tick
 	heartbeatAtMs      int64  // when the sessions got their last heartbeat
-	firstRegistrations int    // first registrations since the last SubscriberTick; see firstRegistrationsMax
+	firstRegistrations int    // first registrations since the last Tick; see firstRegistrationsMax
 	lastRepairID       uint64 // the newest GetRepair.RepairID
-	counters           SubscriberCounters
-	out                []SubscriberEffect // the effects of the current call
+	counters           Counters
+	out                []Effect // the effects of the current call
 }
 
-// NewSubscriber returns the core of the subscriber with the given index on its node. The caller must send GetSequences
+// New returns the core of the subscriber with the given index on its node. The caller must send GetSequences
 // to the feed.
 // Subscriptions wait until SequencesReply or SettingsPublished has brought the sequence of every chunk.
-func NewSubscriber(
+func New(
 	index int, node partition.Node, hello NodeHello, rules *partition.Rules, paceAboveViewers int,
 ) *Subscriber {
 	return &Subscriber{
@@ -90,7 +91,7 @@ func NewSubscriber(
 
 // Receive handles one message at wall time wallMs (Unix milliseconds) and returns what to do. The result is valid until
 // the next call.
-func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []SubscriberEffect {
+func (s *Subscriber) Receive(wallMs int64, message Message) []Effect {
 	s.out = s.out[:0]
 	switch m := message.(type) {
 	case SessionOpened:
@@ -102,22 +103,14 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		if sess != nil {
 			s.handleClientMessage(wallMs, sess, m.Message)
 		}
-	case FramePublished:
-		s.framePublished(wallMs, m)
-	case SettingsPublished:
-		s.settingsPublished(wallMs, m)
+	case FromFeed:
+		s.handleFeedOutput(wallMs, m.Message)
 	case WritePermitGranted:
 		s.writeBacklog(wallMs)
-	case SequencesReply:
-		s.sequencesArrived(wallMs, m)
-	case RepairReply:
-		s.sendRepair(wallMs, m)
-	case ResumeReply:
-		s.sendResume(wallMs, m)
 	case Answered:
 		sess := s.findAndWriteBacklog(wallMs, m.Session)
 		if sess != nil {
-			s.sendAnswer(wallMs, sess, m)
+			s.answered(wallMs, sess, m)
 		}
 	case StatusChanged:
 		if sess := s.sessions[m.Session]; sess != nil {
@@ -125,7 +118,7 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 		}
 	case RegisterAgain:
 		s.registerAgain(wallMs, m.Shard)
-	case SubscriberTick:
+	case Tick:
 		s.online = m.Online
 		s.setOutage(m.Outage)
 		s.onTick(wallMs)
@@ -133,10 +126,30 @@ func (s *Subscriber) Receive(wallMs int64, message SubscriberMessage) []Subscrib
 	return s.out
 }
 
-func (s *Subscriber) emit(e SubscriberEffect) { s.out = append(s.out, e) }
+func (s *Subscriber) emit(e Effect) { s.out = append(s.out, e) }
+
+func (s *Subscriber) handleFeedOutput(wallMs int64, output feed.Output) {
+	switch m := output.(type) {
+	case feed.FramePublished:
+		s.framePublished(wallMs, m)
+	case feed.SettingsPublished:
+		s.settingsPublished(wallMs, m)
+	case feed.SequencesReply:
+		s.sequencesArrived(wallMs, m)
+	case feed.RepairReply:
+		s.sendRepair(wallMs, m)
+	case feed.ResumeReply:
+		s.sendResume(wallMs, m)
+	case feed.ColourReply:
+		sess := s.findAndWriteBacklog(wallMs, m.Session)
+		if sess != nil {
+			s.colourArrived(wallMs, sess, m)
+		}
+	}
+}
 
 // sequencesArrived stores the feed's table of chunks, and sends a base to the sessions that have waited for the table.
-func (s *Subscriber) sequencesArrived(wallMs int64, m SequencesReply) {
+func (s *Subscriber) sequencesArrived(wallMs int64, m feed.SequencesReply) {
 	if m.Rules.Version() < s.rules.Version() {
 		// The feed still uses older settings than the sessions got in wire.Hello, so its table may be for another board
 		// size. SettingsPublished will bring the right table.
@@ -151,7 +164,7 @@ func (s *Subscriber) sequencesArrived(wallMs int64, m SequencesReply) {
 	}
 }
 
-func (s *Subscriber) setTable(m SequencesReply) {
+func (s *Subscriber) setTable(m feed.SequencesReply) {
 	s.hasTable = true
 	s.frameNumber = m.Tick
 	s.rules = m.Rules
@@ -260,7 +273,7 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 		sess.state = sessionResuming
 		sess.requestedAtMs = wallMs
 		s.markUnsettled(sess)
-		s.emit(ToFeed{GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume, OpenedAtMs: sess.openedAtMs}})
+		s.emit(ToFeed{feed.GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume, OpenedAtMs: sess.openedAtMs}})
 		return
 	}
 	s.sendBase(sess)
@@ -304,7 +317,7 @@ func (s *Subscriber) sendBase(sess *session) {
 
 // sendResume sends a returning client the frames that it missed. If the feed no longer has those frames, the client
 // gets a base, like a new client.
-func (s *Subscriber) sendResume(wallMs int64, m ResumeReply) {
+func (s *Subscriber) sendResume(wallMs int64, m feed.ResumeReply) {
 	sess := s.findAndWriteBacklog(wallMs, m.Session)
 	if sess == nil || sess.state != sessionResuming {
 		return
@@ -342,7 +355,7 @@ func (s *Subscriber) chunkHashes(r wire.ChunkRect) *wire.ChunkHashes {
 }
 
 // framePublished updates the table and queues a new frame for the sessions.
-func (s *Subscriber) framePublished(wallMs int64, m FramePublished) {
+func (s *Subscriber) framePublished(wallMs int64, m feed.FramePublished) {
 	s.frameNumber = m.Tick
 	s.hashes = m.Hashes
 	s.wholeBase = nil
@@ -351,16 +364,16 @@ func (s *Subscriber) framePublished(wallMs int64, m FramePublished) {
 }
 
 // settingsPublished adopts new settings and their table of chunks, and queues the settings for the sessions.
-func (s *Subscriber) settingsPublished(wallMs int64, m SettingsPublished) {
-	var added []ChunkVersion
+func (s *Subscriber) settingsPublished(wallMs int64, m feed.SettingsPublished) {
+	var added []feed.ChunkVersion
 	for version := range m.Table.All() {
-		if s.table.at(version.Chunk).Sequence == 0 {
+		if s.table.At(version.Chunk).Sequence == 0 {
 			added = append(added, version)
 		}
 	}
 	if m.Rules.Settings().NewcomerWaitMs != s.rules.Settings().NewcomerWaitMs {
 		s.refreshNewcomers(wallMs)
 	}
-	s.setTable(SequencesReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
+	s.setTable(feed.SequencesReply{Tick: m.Tick, Rules: m.Rules, Table: m.Table, Hashes: m.Hashes})
 	s.addToBacklog(wallMs, update{settings: &m, added: added})
 }

@@ -1,9 +1,10 @@
-package feed
+package subscriber
 
 import (
 	"slices"
 	"testing"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
@@ -12,7 +13,7 @@ import (
 )
 
 func TestSubscriberOpens(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(chunk0, 1, tile(1, 1))
 	c := &testConn{}
 	shard := f.toSubscriber(SessionOpened{Session: 3, Conn: c, Person: player.Session{User: alice, Name: board.Name(alice)}})
@@ -47,7 +48,7 @@ func TestSubscriberOpens(t *testing.T) {
 
 // A refusal carries the tile's current colour. The subscriber asks the feed only once, even if it gets no colour.
 func TestSubscriberAnswers(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(chunk0, 1, tile(1, 9))
 	c := f.openViewer(1)
 	refused := board.PlaceOutcome{Verdict: board.VerdictRefused, Code: board.CodeFrozen, At: chunk0.Point(1)}
@@ -55,7 +56,8 @@ func TestSubscriberAnswers(t *testing.T) {
 	if p := onlyMessage[*wire.Placed](t, c.take(t)); !p.TrueColour || p.Colour != 9 {
 		t.Fatalf("got %+v, want the current colour 9", p)
 	}
-	f.feed.rules = coretest.Rules(nil, func(s *board.Settings) { s.Width, s.Height = 1, 1 }) // the feed knows other settings already
+	tiny := coretest.Rules(nil, func(s *board.Settings) { s.Width, s.Height = 1, 1 })
+	f.feed = feed.New(77, 88, 0, tiny) // the feed knows other settings already
 	refused.At = chunk1.Point(1)
 	f.toSubscriber(Answered{Session: 1, Outcome: refused})
 	if p := onlyMessage[*wire.Placed](t, c.take(t)); p.TrueColour {
@@ -68,7 +70,7 @@ func TestSubscriberResumes(t *testing.T) {
 	resume := func(tick uint64) *wire.Subscribe {
 		return &wire.Subscribe{Whole: true, Resume: &wire.Resume{Epoch: 77, Incarnation: 88, Tick: tick}}
 	}
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	for i := range 4 {
 		f.frame(chunk0, uint64(i+1), tile(i, 1))
 	}
@@ -93,7 +95,7 @@ func TestSubscriberResumes(t *testing.T) {
 	c.stalled = true // the socket fills up during the resume
 	f.toSubscriber(FromClient{Session: 1, Message: resume(1)})
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got = c.take(t)
 	if b, ok := got[len(got)-1].(*wire.Base); !ok || len(got) != 2 || b.Resumed || b.Chunks[0].Sequence != 4 {
 		t.Fatalf("got %+v, want one frame and a fresh base", got)
@@ -101,7 +103,7 @@ func TestSubscriberResumes(t *testing.T) {
 	f.feedDown = true // the feed has lost the request
 	f.toSubscriber(FromClient{Session: 1, Message: resume(1)})
 	f.nowMs += feedTimeoutMs
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	if b := onlyMessage[*wire.Base](t, c.take(t)); b.Resumed {
 		t.Errorf("got %+v, want a fresh base after the timeout", b)
 	}
@@ -109,7 +111,7 @@ func TestSubscriberResumes(t *testing.T) {
 
 // Clients count the answers to their subscriptions: each gets one, also when the next one comes before the socket or the feed is free.
 func TestSubscriberAnswersEachSubscribe(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.openViewer(1)
 	bases := func(what string, want int) {
 		t.Helper()
@@ -117,7 +119,7 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 		for _, m := range c.take(t) {
 			if b, ok := m.(*wire.Base); ok {
 				got++
-				if len(b.Chunks) != 1 || b.Chunks[0].Sequence != f.feed.chunks[chunk0].sequence {
+				if len(b.Chunks) != 1 || b.Chunks[0].Sequence != f.feed.Counts()[0].Placements {
 					t.Errorf("%s: got %+v, want the current sequence", what, b)
 				}
 			}
@@ -132,7 +134,7 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 	f.toSubscriber(subscribe)
 	f.toSubscriber(subscribe)
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	bases("a full socket", 2)
 	f.toSubscriber(subscribe)
 	bases("a free socket", 1)
@@ -145,13 +147,13 @@ func TestSubscriberAnswersEachSubscribe(t *testing.T) {
 		f.toSubscriber(subscribe)
 	}
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	bases("above the limit", 1+sessionRepliesMax) // the first one filled the socket
 }
 
 // A session of some chunks gets its part of a frame, and hashes of its part.
 func TestSubscriberSendsParts(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.open(1, "")
 	c.take(t)
 	f.toSubscriber(FromClient{Session: 1, Message: &wire.Subscribe{Chunks: wire.ChunkRect{Col: 1, Row: 0, Cols: 1, Rows: 3}}})
@@ -164,7 +166,7 @@ func TestSubscriberSendsParts(t *testing.T) {
 		t.Fatalf("got %+v, want a frame with only chunk 1", frame)
 	}
 	f.nowMs += HeartbeatMs
-	f.toSubscriber(SubscriberTick{Online: 4})
+	f.toSubscriber(Tick{Online: 4})
 	want := board.Hashes{Tiles: board.TileHash(chunk1.Point(1), 3), Sequences: board.SequenceHash(chunk1, 1)}
 	if h := onlyMessage[*wire.Heartbeat](t, c.take(t)); h.Hashes != want || h.Online != 4 || h.Tick != 2 {
 		t.Fatalf("heartbeat %+v, want %+v", h, want)
@@ -185,7 +187,7 @@ func TestSubscriberSendsParts(t *testing.T) {
 
 // A session that got the base of an earlier tick, or of another subscription, would apply later frames at the wrong sequences.
 func TestSubscriberSharesOnlyACurrentBase(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	var id wire.SessionID
 	want := func(chunks int, subscribe wire.Subscribe) {
 		t.Helper()
@@ -208,11 +210,11 @@ func TestSubscriberSharesOnlyACurrentBase(t *testing.T) {
 }
 
 func TestSubscriberHeartbeats(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	a, b := f.openViewer(1), f.openViewer(2)
 	f.frame(farChunk, 1, tile(1, 3))
-	f.nowMs += HeartbeatMs - 2*TickMs
-	f.toSubscriber(SubscriberTick{})
+	f.nowMs += HeartbeatMs - 2*feed.TickMs
+	f.toSubscriber(Tick{})
 	if len(a.take(t)) != 1 {
 		t.Fatal("want only the frame before HeartbeatMs")
 	}
@@ -220,7 +222,7 @@ func TestSubscriberHeartbeats(t *testing.T) {
 	b.stalled = true
 	f.frame(farChunk, 2, tile(1, 4))
 	f.frame(farChunk, 3, tile(1, 5))
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got := a.take(t)
 	h, ok := got[len(got)-1].(*wire.Heartbeat)
 	if want := (board.Hashes{Tiles: board.TileHash(farChunk.Point(1), 5), Sequences: board.SequenceHash(farChunk, 3)}); !ok || h.Hashes != want {
@@ -228,19 +230,19 @@ func TestSubscriberHeartbeats(t *testing.T) {
 	}
 	b.stalled, f.feedDown = false, true // its socket takes bytes again; the feed has not answered yet
 	f.nowMs += HeartbeatMs
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	if frame := onlyMessage[*wire.Frame](t, b.take(t)); frame.Tick != 2 {
 		t.Fatalf("the lagging session got %+v, want only frame 2", frame)
 	}
 	a.take(t)
 	f.nowMs -= 3_600_000 // the wall clock jumps back
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	onlyMessage[*wire.Heartbeat](t, a.take(t))
 }
 
 // New settings reach every session once, in order with the frames. Chunks that they add to the board are sent as a repair.
 func TestSubscriberSettings(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(chunk0, 1, tile(1, 1))
 	f.frame(farChunk, 1, tile(1, 1))
 	c, slow := f.openViewer(1), f.openViewer(2)
@@ -264,7 +266,7 @@ func TestSubscriberSettings(t *testing.T) {
 		t.Fatalf("got %+v, want a repair of the added chunk", frame)
 	}
 	slow.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got = slow.take(t)
 	if len(got) != 3 {
 		t.Fatalf("got %+v, want 3 messages", got)
@@ -280,16 +282,16 @@ func TestSubscriberSettings(t *testing.T) {
 // A new subscriber may know newer settings than the feed. A base of the feed's larger board would list chunks that the client drops, and that
 // nothing would send again when the board grows.
 func TestSubscriberStartsAheadOfTheFeed(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(board.NewChunkID(3, 3), 1, tile(1, 1))
 	smaller := coretest.Rules(f.rules, func(s *board.Settings) { s.Width = 10 })
-	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, smaller, PaceAboveViewers)
+	f.sub = New(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, smaller, PaceAboveViewers)
 	c := f.openViewer(1)
-	f.toFeed(GetSequences{})
+	f.toFeed(feed.GetSequences{})
 	coretest.None[wire.ServerMessage](t, c.take(t))
-	f.toFeed(SettingsChanged{smaller})
-	f.toFeed(Tick{})
-	f.toSubscriber(SubscriberTick{})
+	f.toFeed(feed.SettingsChanged{Rules: smaller})
+	f.toFeed(feed.Tick{})
+	f.toSubscriber(Tick{})
 	if b := coretest.One[*wire.Base](t, c.take(t)); len(b.Chunks) != 0 {
 		t.Errorf("got %+v, want a base without chunks", b)
 	}
@@ -303,14 +305,14 @@ func TestNoResumeWithSettingsAheadOfTheFeed(t *testing.T) {
 		"at another subscriber, before the feed publishes them":     {feedKnows: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newSubscriberFixture(t)
+			f := newFixture(t)
 			f.frame(farChunk, 1, tile(1, 1))
 			smaller := coretest.Rules(f.rules, func(s *board.Settings) { s.Width = 10 })
 			if c.newSubscriber {
-				f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, smaller, PaceAboveViewers)
+				f.sub = New(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, smaller, PaceAboveViewers)
 			}
 			if c.feedKnows {
-				f.toFeed(SettingsChanged{smaller})
+				f.toFeed(feed.SettingsChanged{Rules: smaller})
 			}
 			conn := f.open(1, "")
 			resume := &wire.Resume{Epoch: 77, Incarnation: 88}
@@ -318,7 +320,7 @@ func TestNoResumeWithSettingsAheadOfTheFeed(t *testing.T) {
 
 			f.rules = smaller
 			f.change(func(s *board.Settings) { s.Width = 120 })
-			f.toSubscriber(SubscriberTick{})
+			f.toSubscriber(Tick{})
 			b := coretest.One[*wire.Base](t, conn.take(t))
 			if b.Resumed || !slices.Equal(b.Chunks, []wire.ChunkAt{{Chunk: farChunk, Sequence: 1}}) {
 				t.Errorf("got %+v, want a fresh base with the far chunk", b)
@@ -329,21 +331,21 @@ func TestNoResumeWithSettingsAheadOfTheFeed(t *testing.T) {
 
 // A subscriber that starts late gets the sequence of every chunk from the feed.
 func TestSubscriberStartsLate(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(chunk0, 1, tile(1, 1))
 	f.change(func(s *board.Settings) { s.Announcement = "hello" })
-	f.sub = NewSubscriber(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, PaceAboveViewers)
+	f.sub = New(0, coretest.NodeA, NodeHello{Epoch: 77, Incarnation: 88}, f.rules, PaceAboveViewers)
 	c := f.open(1, "")
 	onlyMessage[*wire.Hello](t, c.take(t))
 	f.feedDown = true
 	f.toSubscriber(FromClient{Session: 1, Message: &wire.Subscribe{Whole: true}})
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	f.nowMs += feedTimeoutMs - 1
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	coretest.None[wire.ServerMessage](t, c.take(t))
 	f.feedDown = false
 	f.nowMs++
-	f.toSubscriber(SubscriberTick{}) // asks again
+	f.toSubscriber(Tick{}) // asks again
 	if b := onlyMessage[*wire.Base](t, c.take(t)); len(b.Chunks) != 1 || b.Tick != 1 {
 		t.Errorf("got %+v, want a base with one chunk at tick 1", b)
 	}
@@ -352,8 +354,8 @@ func TestSubscriberStartsLate(t *testing.T) {
 		t.Errorf("got %+v, want the newest settings at tick 1", h)
 	}
 	f.nowMs += HeartbeatMs
-	f.toSubscriber(SubscriberTick{})
-	if h := onlyMessage[*wire.Heartbeat](t, c.take(t)); h.Hashes != f.feed.hashes {
+	f.toSubscriber(Tick{})
+	if h := onlyMessage[*wire.Heartbeat](t, c.take(t)); h.Hashes != f.feed.Hashes() {
 		t.Errorf("got %+v, want the feed's hashes", h)
 	}
 }

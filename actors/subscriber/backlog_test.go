@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 import (
 	"bytes"
@@ -12,8 +12,8 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-func newCrowdFixture(t *testing.T) *subscriberFixture {
-	f := newSubscriberFixture(t)
+func newCrowdFixture(t *testing.T) *fixture {
+	f := newFixture(t)
 	f.sub.paceAboveViewers = 0
 	return f
 }
@@ -29,7 +29,7 @@ func TestCrowdGetsFramesAndHeartbeatInOneWrite(t *testing.T) {
 	f.nowMs += HeartbeatMs / 2
 	f.toSubscriber(WritePermitGranted{})
 	f.nowMs += HeartbeatMs / 2
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	if len(c.sent) != 1 || c.sent[0].Count() != 3 {
 		t.Fatalf("want one write with three messages, got %x", c.sent)
 	}
@@ -53,7 +53,7 @@ func TestBacklogIsBounded(t *testing.T) {
 func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		steps := rapid.SliceOfN(rapid.IntRange(0, 99), 20, 45).Draw(rt, "steps") // too few for a heartbeat
-		play := func(f *subscriberFixture) []*testConn {
+		play := func(f *fixture) []*testConn {
 			conns, sequence := []*testConn{f.openViewer(0)}, uint64(0)
 			for _, step := range steps {
 				id := wire.SessionID(step / 10 % len(conns))
@@ -81,7 +81,7 @@ func TestBacklogKeepsTheOrderOfMessages(t *testing.T) {
 			f.toSubscriber(WritePermitGranted{})
 			return conns
 		}
-		want, got := play(newSubscriberFixture(t)), play(newCrowdFixture(t))
+		want, got := play(newFixture(t)), play(newCrowdFixture(t))
 		for i := range want {
 			if !bytes.Equal(slices.Concat(got[i].sent...), slices.Concat(want[i].sent...)) {
 				rt.Fatalf("session %d got %x in a crowd, and %x without one", i, got[i].sent, want[i].sent)
@@ -99,14 +99,14 @@ func TestALargeWriteCausesNoRepair(t *testing.T) {
 	f.toSubscriber(WritePermitGranted{})
 	f.frame(chunk0, 2, tile(2, 1))
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	if frames := coretest.Only[*wire.Frame](c.take(t)); len(frames) != 2 {
 		t.Errorf("got %d of 2 frames without the feed's help", len(frames))
 	}
 }
 
 func TestOnlyViewersMakeACrowd(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.sub.paceAboveViewers = 1
 	c := f.openViewer(1)
 	f.open(2, "")

@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 import (
 	"testing"
@@ -22,7 +22,7 @@ func TestADelayedRefusalDoesNotFollowTheAcceptance(t *testing.T) {
 		{board.CodeSuperseded, 5, 6, board.VerdictRefused},
 		{board.CodeColour, 5, 0, board.VerdictRefused},
 	} {
-		f := newSubscriberFixture(t)
+		f := newFixture(t)
 		conn := f.openViewer(1)
 		refusal := Answered{Session: 1, Outcome: board.PlaceOutcome{
 			Verdict: board.VerdictRefused, Code: c.code, Turn: c.turn, Nonce: 9, Colour: 3, NextTurn: c.next,

@@ -1,7 +1,7 @@
-package feed
+package subscriber
 
-// SubscriberCounters counts what a subscriber did since it was made.
-type SubscriberCounters struct {
+// Counters counts what a subscriber did since it was made.
+type Counters struct {
 	Sends          int64 // writes that a connection accepted
 	SendBytes      int64 // bytes in those writes
 	Lags           int64 // times that a session began to lag
@@ -13,7 +13,7 @@ type SubscriberCounters struct {
 }
 
 // Add adds the counters of another subscriber.
-func (t *SubscriberCounters) Add(c *SubscriberCounters) {
+func (t *Counters) Add(c *Counters) {
 	t.Sends += c.Sends
 	t.SendBytes += c.SendBytes
 	t.Lags += c.Lags
@@ -25,7 +25,7 @@ func (t *SubscriberCounters) Add(c *SubscriberCounters) {
 }
 
 // Counters returns what the subscriber did so far.
-func (s *Subscriber) Counters() SubscriberCounters { return s.counters }
+func (s *Subscriber) Counters() Counters { return s.counters }
 
 // Lagging returns how many sessions lag now.
 func (s *Subscriber) Lagging() int {

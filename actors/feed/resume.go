@@ -12,15 +12,15 @@ import (
 
 // Bounds of the recent frames.
 const (
-	// ringAgeMsMax and ringBytesMax limit the ring. The oldest frames are dropped first. The age must cover the
+	// RingAgeMsMax and ringBytesMax limit the ring. The oldest frames are dropped first. The age must cover the
 	// return of a whole crowd, because the repairs for all later viewers would overload the node.
-	ringAgeMsMax = 300_000
+	RingAgeMsMax = 300_000
 	ringBytesMax = 4 << 20
-	// rewindMarginMs is how much earlier a rewind begins than the client asks for. The client's last node may have been
+	// RewindMarginMs is how much earlier a rewind begins than the client asks for. The client's last node may have been
 	// behind this node, and a busy node notices a new session late.
-	rewindMarginMs = 3000
-	// rewindBytesMax limits a rewind. A client that has missed more gets the newest base, and asks for repairs.
-	rewindBytesMax = 256 << 10
+	RewindMarginMs = 3000
+	// RewindBytesMax limits a rewind. A client that has missed more gets the newest base, and asks for repairs.
+	RewindBytesMax = 256 << 10
 )
 
 // ring holds the recent frames since the last change of the board's size.
@@ -51,7 +51,7 @@ func (r *ring) add(wallMs int64, frame wire.Prepared, base func() wire.Prepared)
 
 // trim drops the entries beyond the ring's limits.
 func (r *ring) trim(wallMs int64) {
-	for len(r.entries) > 0 && (r.bytes > ringBytesMax || wallMs-r.entries[0].atMs > ringAgeMsMax) {
+	for len(r.entries) > 0 && (r.bytes > ringBytesMax || wallMs-r.entries[0].atMs > RingAgeMsMax) {
 		r.bytes -= r.entries[0].size()
 		r.entries[0] = ringEntry{} // frees the frame
 		r.entries = r.entries[1:]
@@ -60,11 +60,11 @@ func (r *ring) trim(wallMs int64) {
 }
 
 // rewind returns the newest base that is not later than sinceMs, followed by all later frames. It returns nil if the
-// ring has no such base, or if the result would exceed rewindBytesMax.
+// ring has no such base, or if the result would exceed RewindBytesMax.
 func (r *ring) rewind(sinceMs int64) wire.Prepared {
 	frameBytes := 0
 	for i, entry := range slices.Backward(r.entries) {
-		if frameBytes+len(entry.base) > rewindBytesMax {
+		if frameBytes+len(entry.base) > RewindBytesMax {
 			break
 		}
 		if entry.base != nil && entry.atMs <= sinceMs {
@@ -97,7 +97,7 @@ func (f *Feed) wholeBase() wire.Prepared {
 	if !f.rules.Settings().Whole() {
 		return nil
 	}
-	return f.table.base(f.frameNumber, func(board.ChunkID) bool { return true })
+	return f.table.Base(f.frameNumber, func(board.ChunkID) bool { return true })
 }
 
 // resume returns the messages that answer a returning client's subscription, or nil if the client needs the newest
@@ -109,7 +109,7 @@ func (f *Feed) resume(from wire.Resume, openedAtMs int64) []wire.Prepared {
 		return nil
 	}
 	if missedMs, ok := from.MissedMs(); ok {
-		rewound := f.ring.rewind(openedAtMs - int64(min(missedMs, ringAgeMsMax)) - rewindMarginMs)
+		rewound := f.ring.rewind(openedAtMs - int64(min(missedMs, RingAgeMsMax)) - RewindMarginMs)
 		if rewound == nil {
 			return nil
 		}

@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 import (
 	"github.com/placed-board/placed/actors/partition"
@@ -11,7 +11,7 @@ import (
 
 // Limits of registrations for a subscriber with many sessions.
 // A registration can cost the shard a read from the store, and many reads at once would delay placements. Registrations
-// above a limit wait for a later SubscriberTick.
+// above a limit wait for a later Tick.
 const (
 	// firstRegistrationsMax limits the first registrations between two ticks. A first registration is urgent, because
 	// its client has no status yet.
@@ -75,7 +75,7 @@ func (s *Subscriber) registerAgain(wallMs int64, shard int) {
 // registerDue sends waiting and timed-out registrations, as many as the limits allow in one tick.
 func (s *Subscriber) registerDue(wallMs int64) {
 	s.firstRegistrations = 0
-	renewalsLeft := 1 + len(s.order)*SubscriberTickMs/registerSpreadMs
+	renewalsLeft := 1 + len(s.order)*TickMs/registerSpreadMs
 	for _, sess := range s.unsettled {
 		if !sess.registration.needsSending(wallMs) {
 			continue

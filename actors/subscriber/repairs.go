@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 // Clients ask for repairs, and ask again if the answer is slow. Many such requests could keep the feed from making
 // frames, so that more clients fall behind. So a subscriber passes on a few requests at a time. A session's waiting
@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -60,7 +61,7 @@ func (s *Subscriber) requestQueuedRepairs(wallMs int64) {
 		if s.isOpen(sess) {
 			q.running++
 			q.sentMs = wallMs
-			s.emit(ToFeed{GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
+			s.emit(ToFeed{feed.GetRepair{Subscriber: s.index, Session: sess.id, Chunks: chunks}})
 		}
 	}
 }

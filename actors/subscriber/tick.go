@@ -1,11 +1,12 @@
-package feed
+package subscriber
 
-// This file handles SubscriberTick, which drives retries and heartbeats. Most sessions need no retry. So a tick visits
+// This file handles Tick, which drives retries and heartbeats. Most sessions need no retry. So a tick visits
 // only the unsettled sessions: those that wait for their socket, the feed or their user's shard.
 
 import (
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -18,7 +19,7 @@ const (
 	HeartbeatMs = 10_000
 	// If the last heartbeat is heartbeatMsMax old, a subscriber sends the next heartbeat without a write permit. Pages
 	// reconnect after 25 s of silence, and on full processors the writes may take the remaining time.
-	heartbeatMsMax = roundMsMax + 1000
+	heartbeatMsMax = feed.RoundMsMax + 1000
 )
 
 // retriesPerTickMax is how many sessions one tick retries. If more are waiting, they take turns. Each retry of a full
@@ -41,7 +42,7 @@ func (s *Subscriber) markUnsettled(sess *session) {
 func (s *Subscriber) onTick(wallMs int64) {
 	if !s.hasTable && partition.Elapsed(wallMs, s.tableRequestedMs, feedTimeoutMs) {
 		s.tableRequestedMs = wallMs
-		s.emit(ToFeed{GetSequences{Subscriber: s.index}})
+		s.emit(ToFeed{feed.GetSequences{Subscriber: s.index}})
 	}
 	s.pruneUnsettled()
 	s.registerDue(wallMs)
@@ -109,7 +110,7 @@ func (s *Subscriber) heartbeat(wallMs int64, sess *session) wire.Prepared {
 func (s *Subscriber) hashesOf(r wire.ChunkRect) (h board.Hashes) {
 	for row := r.Row; row < r.Row+r.Rows; row++ {
 		for col := r.Col; col < r.Col+r.Cols; col++ {
-			version := s.table.at(board.NewChunkID(col, row)) // a chunk without placements adds nothing
+			version := s.table.At(board.NewChunkID(col, row)) // a chunk without placements adds nothing
 			h.Tiles ^= version.TilesHash
 			h.Sequences ^= board.SequenceHash(version.Chunk, version.Sequence)
 		}

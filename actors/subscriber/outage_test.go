@@ -1,18 +1,19 @@
-package feed
+package subscriber
 
 import (
 	"slices"
 	"testing"
 
+	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/wire"
 )
 
 // openAskingForOutages opens a session that has asked for wire.Outage, and removes its Hello.
-func (f *subscriberFixture) openAskingForOutages(id wire.SessionID) *testConn {
+func (f *fixture) openAskingForOutages(id wire.SessionID) *testConn {
 	c := &testConn{}
 	f.toSubscriber(SessionOpened{Session: id, Conn: c, Person: player.Session{WantsOutage: true}})
-	decode[*wire.Hello](f.t, c.sent[0])
+	coretest.Decode[*wire.Hello](f.t, c.sent[0])
 	c.sent = c.sent[1:]
 	return c
 }
@@ -32,15 +33,15 @@ func wantOutages(t *testing.T, who string, c *testConn, want ...bool) {
 
 // A client that has not asked for the message may reject it.
 func TestOutageReachesOnlySessionsThatAsk(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	early, other := f.openAskingForOutages(1), f.openViewer(2)
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	wantOutages(t, "a session of a healthy board", early)
 
-	f.toSubscriber(SubscriberTick{Outage: true})
-	f.toSubscriber(SubscriberTick{Outage: true})
+	f.toSubscriber(Tick{Outage: true})
+	f.toSubscriber(Tick{Outage: true})
 	during := f.openAskingForOutages(3)
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	late := f.openAskingForOutages(4)
 
 	wantOutages(t, "a session from before", early, true, false)
@@ -51,12 +52,12 @@ func TestOutageReachesOnlySessionsThatAsk(t *testing.T) {
 
 // A page that missed the end of an outage would never place again.
 func TestEndOfOutageWaitsForAFullSocket(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.openAskingForOutages(1)
 	c.stalled = true
-	f.toSubscriber(SubscriberTick{Outage: true})
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{Outage: true})
+	f.toSubscriber(Tick{})
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	wantOutages(t, "a slow session", c, true, false)
 }

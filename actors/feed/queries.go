@@ -55,42 +55,17 @@ func (f *Feed) repairSections(chunks []wire.ChunkAt) []wire.Section {
 	return sections
 }
 
-// withColour adds the current colour of the tile to a refusal.
-func (f *Feed) withColour(a Answered) Answered {
-	a.ColourLookedUp = true
-	p := a.Outcome.At
-	if !f.rules.Settings().Bounds().Contains(p) {
-		return a
+// colour looks up the current colour of a refused tile.
+func (f *Feed) colour(m GetColour) ColourReply {
+	at := m.Refusal.At
+	reply := ColourReply{Session: m.Session, Refusal: m.Refusal, Known: f.rules.Settings().Bounds().Contains(at)}
+	if !reply.Known {
+		return reply
 	}
-	a.Outcome.TrueColour = true // says that Colour is the tile's current colour, not the requested colour
-	a.Outcome.Colour = 0        // the colour of a tile that was never placed
-	if c := f.chunks[p.Chunk()]; c != nil {
-		a.Outcome.Colour = c.tiles[p.Tile()]
+	if c := f.chunks[at.Chunk()]; c != nil { // a chunk without placements has colour 0
+		reply.Colour = c.tiles[at.Tile()]
 	}
-	return a
-}
-
-// body encodes the board as of the newest frame.
-func (f *Feed) body() PublishedBody {
-	s := f.rules.Settings()
-	b := wire.BoardBody{
-		Epoch: f.epoch, Incarnation: f.incarnation, Tick: f.frameNumber,
-		Width: s.Width, Height: s.Height, ColourWidth: s.ColourWidth(),
-	}
-	for id, c := range f.chunks {
-		if c.sequence == 0 || !s.HasChunk(id) {
-			continue
-		}
-		c.pack()
-		image := c.packed
-		if c.width != b.ColourWidth {
-			image = c.tiles.AppendImage(nil, b.ColourWidth)
-		}
-		b.Chunks = append(b.Chunks, wire.BodyChunk{Chunk: id, Sequence: c.sequence, Image: image})
-	}
-	slices.SortFunc(b.Chunks, func(x, y wire.BodyChunk) int { return cmp.Compare(x.Chunk, y.Chunk) })
-	buffer := make([]byte, 0, wire.BoardBytes(len(b.Chunks), b.ColourWidth))
-	return PublishedBody{Tick: f.frameNumber, Body: wire.AppendBoard(buffer, &b)}
+	return reply
 }
 
 // latestImages returns the latestImage of each chunk with placements that overlaps an area.

@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 // This file keeps the state of one session: its subscription, and the chunks that it misses while it lags.
 // It also sends the repair that brings the session up to date.
@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -76,7 +77,7 @@ func (sess *session) skippedNothing() bool {
 }
 
 // partOf returns a frame with only the chunks that the session follows, or nil if m has none of those chunks.
-func (sess *session) partOf(m FramePublished) wire.Prepared {
+func (sess *session) partOf(m feed.FramePublished) wire.Prepared {
 	if sess.whole {
 		return m.Whole
 	}
@@ -98,7 +99,7 @@ func (s *Subscriber) prepareBase(sess *session) wire.Prepared {
 	if sess.whole && s.wholeBase != nil {
 		return s.wholeBase
 	}
-	prepared := s.table.base(s.frameNumber, sess.follows)
+	prepared := s.table.Base(s.frameNumber, sess.follows)
 	if sess.whole {
 		s.wholeBase = prepared
 	}
@@ -106,7 +107,7 @@ func (s *Subscriber) prepareBase(sess *session) wire.Prepared {
 }
 
 // markFrameMissed records the chunks of a skipped frame, with the sequences that the client has.
-func (sess *session) markFrameMissed(versions []ChunkVersion) {
+func (sess *session) markFrameMissed(versions []feed.ChunkVersion) {
 	for _, version := range versions {
 		if !sess.follows(version.Chunk) {
 			continue
@@ -247,7 +248,7 @@ func (s *Subscriber) requestRepair(wallMs int64, sess *session) {
 	s.lastRepairID++
 	sess.repairID = s.lastRepairID
 	sess.requestedAtMs = wallMs
-	request := GetRepair{Subscriber: s.index, Session: sess.id, RepairID: sess.repairID}
+	request := feed.GetRepair{Subscriber: s.index, Session: sess.id, RepairID: sess.repairID}
 	for id, sequence := range sess.missed {
 		request.Chunks = append(request.Chunks, wire.ChunkAt{Chunk: id, Sequence: sequence})
 	}
@@ -256,7 +257,7 @@ func (s *Subscriber) requestRepair(wallMs int64, sess *session) {
 }
 
 // sendRepair passes the feed's repair on to its session.
-func (s *Subscriber) sendRepair(wallMs int64, m RepairReply) {
+func (s *Subscriber) sendRepair(wallMs int64, m feed.RepairReply) {
 	if m.RepairID == 0 {
 		s.repairs.running = max(0, s.repairs.running-1)
 		s.requestQueuedRepairs(wallMs)
@@ -276,7 +277,7 @@ func (s *Subscriber) sendRepair(wallMs int64, m RepairReply) {
 }
 
 // sendClientRepair sends a repair that the client asked for. If the session lags, catchUp repairs the chunks later.
-func (s *Subscriber) sendClientRepair(sess *session, m RepairReply) {
+func (s *Subscriber) sendClientRepair(sess *session, m feed.RepairReply) {
 	if m.Prepared == nil {
 		return
 	}
@@ -287,7 +288,7 @@ func (s *Subscriber) sendClientRepair(sess *session, m RepairReply) {
 }
 
 // sendLagRepair sends a repair that catchUp asked for, and continues to catch up.
-func (s *Subscriber) sendLagRepair(wallMs int64, sess *session, m RepairReply) {
+func (s *Subscriber) sendLagRepair(wallMs int64, sess *session, m feed.RepairReply) {
 	repaired := true // a reply without a frame says that the chunks are current
 	if m.Prepared != nil {
 		repaired = s.write(sess, m.Prepared)

@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ import (
 
 // TestSubscriberRegistersAgain: a registration is retried until it is answered. The shard may have been paused or moved.
 func TestSubscriberRegistersAgain(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	want := func(step string, registrations int, got []ToShard) {
 		t.Helper()
 		for _, e := range got {
@@ -26,22 +26,22 @@ func TestSubscriberRegistersAgain(t *testing.T) {
 	want("opened", 1, f.toSubscriber(SessionOpened{Session: 3, Conn: &testConn{}, Person: player.Session{User: alice}}))
 	f.toSubscriber(SessionOpened{Session: 4, Conn: &testConn{}}) // a spectator
 	f.nowMs += HeartbeatMs - 1
-	want("before the timeout", 0, f.toSubscriber(SubscriberTick{}))
+	want("before the timeout", 0, f.toSubscriber(Tick{}))
 	for range 2 {
 		f.nowMs += HeartbeatMs
-		want("after the timeout", 1, f.toSubscriber(SubscriberTick{}))
+		want("after the timeout", 1, f.toSubscriber(Tick{}))
 	}
 	want("at the answer", 0, f.toSubscriber(StatusChanged{Session: 3, Status: board.UserStatus{User: alice, Turn: 1}}))
 	f.nowMs += HeartbeatMs
-	want("after the answer", 0, f.toSubscriber(SubscriberTick{}))
+	want("after the answer", 0, f.toSubscriber(Tick{}))
 	want("after a change of owner", 1, f.toSubscriber(RegisterAgain{Shard: alice.Shard()}))
 	f.nowMs += HeartbeatMs
-	want("without an answer from the new owner", 1, f.toSubscriber(SubscriberTick{}))
+	want("without an answer from the new owner", 1, f.toSubscriber(Tick{}))
 }
 
 // A shard's new owner may read the user's row just before the old owner records a placement.
 func TestSubscriberDropsAStatusFromBeforeAPlacement(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.open(3, alice)
 	f.toSubscriber(Answered{Session: 3, Outcome: board.PlaceOutcome{Verdict: board.VerdictAccepted, Turn: 4, NextTurn: 5}})
 	c.take(t)
@@ -50,7 +50,7 @@ func TestSubscriberDropsAStatusFromBeforeAPlacement(t *testing.T) {
 		t.Errorf("got %+v, want nothing", got)
 	}
 	f.nowMs += HeartbeatMs
-	if sent := f.toSubscriber(SubscriberTick{}); len(sent) != 1 {
+	if sent := f.toSubscriber(Tick{}); len(sent) != 1 {
 		t.Errorf("got %+v, want another registration", sent)
 	}
 	c.take(t)
@@ -63,21 +63,21 @@ func TestSubscriberDropsAStatusFromBeforeAPlacement(t *testing.T) {
 // If a crowd registered all at once, a restarted owner would answer no placement until it had read every user.
 func TestSubscriberSpreadsTheRegistrationsOfACrowd(t *testing.T) {
 	const crowd = 500
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	for id := range wire.SessionID(crowd) {
 		f.open(id, alice)
 		f.toSubscriber(StatusChanged{Session: id})
 	}
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	f.open(crowd, alice)
 	if sent := f.toSubscriber(RegisterAgain{Shard: alice.Shard()}); len(sent) != 1 {
 		t.Fatalf("%d registrations at once, want only that of the session that does not know its turn", len(sent))
 	}
 	f.toSubscriber(StatusChanged{Session: crowd})
 	registered := map[wire.SessionID]bool{}
-	for tick := range registerSpreadMs / SubscriberTickMs {
-		f.nowMs += SubscriberTickMs
-		sent := f.toSubscriber(SubscriberTick{})
+	for tick := range registerSpreadMs / TickMs {
+		f.nowMs += TickMs
+		sent := f.toSubscriber(Tick{})
 		if len(sent) > 2 {
 			t.Fatalf("%d registrations in tick %d", len(sent), tick)
 		}
@@ -114,9 +114,9 @@ func TestSubscriberLimitsFirstRegistrations(t *testing.T) {
 				}
 				next++
 			}
-			sent = f.toSubscriber(SubscriberTick{})
+			sent = f.toSubscriber(Tick{})
 		}
 		f.nowMs += HeartbeatMs
-		sent = f.toSubscriber(SubscriberTick{})
+		sent = f.toSubscriber(Tick{})
 	}
 }

@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 // The backlog holds the frames and settings that a subscriber has not written to all sessions yet. A subscriber with
 // few viewers writes its backlog at once. In a crowd, the subscriber waits for a write permit (see Fanout), and then
@@ -7,6 +7,7 @@ package feed
 // Repairs, heartbeats and replies refer to the newest frame. So a session must get the backlog before any such message.
 
 import (
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/wire"
 )
@@ -16,9 +17,9 @@ const backlogMax = 64
 
 // update is an entry of the backlog: a frame, or new settings.
 type update struct {
-	frame    FramePublished
-	settings *SettingsPublished // nil if the update is a frame
-	added    []ChunkVersion     // chunks that the settings add to the board
+	frame    feed.FramePublished
+	settings *feed.SettingsPublished // nil if the update is a frame
+	added    []feed.ChunkVersion     // chunks that the settings add to the board
 }
 
 // span describes one write: the updates backlog[from:to], which may be none, and optionally a heartbeat after them.

@@ -57,11 +57,12 @@ type GetResume struct {
 // SequencesReply.
 type GetSequences struct{ Subscriber int }
 
-// GetColour asks the feed to add the tile's current colour to a refusal, so that the client can correct its screen.
-// From: a subscriber. Answer: Answered.
+// GetColour asks for the current colour of a refused tile, so that the client can correct its screen.
+// From: a subscriber. Answer: ColourReply.
 type GetColour struct {
 	Subscriber int
-	Answered   Answered
+	Session    wire.SessionID
+	Refusal    board.PlaceOutcome
 }
 
 // GetBody asks for the whole board as of the newest frame. Reply must not block. From: an HTTP request.
@@ -107,12 +108,12 @@ type PublishedBody struct {
 type Effect interface{ feedEffect() }
 
 // ToSubscribers sends a message to every subscriber of the node.
-type ToSubscribers struct{ Message SubscriberMessage }
+type ToSubscribers struct{ Message Output }
 
 // ToSubscriber sends a message to one subscriber.
 type ToSubscriber struct {
 	Subscriber int
-	Message    SubscriberMessage
+	Message    Output
 }
 
 // TellObservers passes the placements of the newest frame to the observers: the callbacks that were given to

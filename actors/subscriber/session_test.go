@@ -1,8 +1,9 @@
-package feed
+package subscriber
 
 import (
 	"testing"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
@@ -10,7 +11,7 @@ import (
 
 // A session whose socket is full keeps no queue: one repair brings it up to date, and nobody else waits for it.
 func TestSubscriberLagging(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	slow, fast := f.openViewer(1), f.openViewer(2)
 	slow.stalled = true
 	for i := range 5 {
@@ -24,9 +25,9 @@ func TestSubscriberLagging(t *testing.T) {
 		t.Fatalf("%d sent, %d lagging; want 0 and 1", len(slow.sent), f.sub.Lagging())
 	}
 	f.nowMs += HeartbeatMs
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	slow.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got := slow.take(t)
 	if len(got) != 2 {
 		t.Fatalf("the slow session got %+v, want 2 frames", got)
@@ -49,26 +50,26 @@ func TestSubscriberLagging(t *testing.T) {
 
 // Chunks that a lagging client requests are added to its next repair. The reply to an older request does not end the lag.
 func TestSubscriberMatchesRepairsToRequests(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.openViewer(1)
 	f.frame(chunk0, 1, tile(1, 1))
 	c.stalled = true
 	f.frame(chunk0, 2, tile(2, 1))
 	f.frame(chunk0, 3, tile(3, 1))
 	c.stalled, f.feedDown = false, true
-	f.toSubscriber(SubscriberTick{}) // asks the feed, which is busy
+	f.toSubscriber(Tick{}) // asks the feed, which is busy
 	f.feedDown = false
 	c.take(t)
 	sess := f.sub.sessions[1]
 	repairID := sess.repairID
 	f.toSubscriber(FromClient{Session: 1, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 1}, {Chunk: chunk1}}}})
-	f.toSubscriber(RepairReply{Session: 1, RepairID: repairID + 1000, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
+	f.toSubscriber(FromFeed{feed.RepairReply{Session: 1, RepairID: repairID + 1000, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}})
 	if got := c.take(t); len(got) != 0 || !sess.lagging || len(sess.missed) != 2 || sess.repairID != repairID {
 		t.Fatalf("got %+v, lagging %v, missed %v; want the stale reply ignored", got, sess.lagging, sess.missed)
 	}
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	coretest.None[wire.ServerMessage](t, c.take(t))
-	f.toFeed(GetRepair{Session: 1, RepairID: repairID, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first request arrives late
+	f.toFeed(feed.GetRepair{Session: 1, RepairID: repairID, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}}) // the first request arrives late
 	got := c.take(t)
 	if len(got) != 2 || sess.lagging {
 		t.Fatalf("got %+v, lagging %v; want 2 repairs and no lag", got, sess.lagging)
@@ -83,11 +84,11 @@ func TestSubscriberMatchesRepairsToRequests(t *testing.T) {
 	f.frame(chunk0, 4, tile(2, 1))
 	f.frame(chunk0, 5, tile(3, 1))
 	c.stalled, f.feedDown = false, true
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	c.take(t)
 	f.feedDown = false
 	f.nowMs += feedTimeoutMs
-	f.toSubscriber(SubscriberTick{}) // the feed has lost the request
+	f.toSubscriber(Tick{}) // the feed has lost the request
 	if frame := onlyMessage[*wire.Frame](t, c.take(t)); frame.Sections[0].Sequence != 4 || sess.lagging {
 		t.Errorf("got %+v, want a repair from sequence 4", frame)
 	}
@@ -96,20 +97,20 @@ func TestSubscriberMatchesRepairsToRequests(t *testing.T) {
 	f.frame(chunk0, 6, tile(2, 1))
 	f.frame(chunk0, 7, tile(3, 1))
 	c.stalled, f.feedDown = false, true
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	f.feedDown = false
 	c.take(t)
-	f.toFeed(GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 3}}}) // the client asked before the lag
-	f.toFeed(GetRepair{Session: 1, RepairID: sess.repairID, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 6}}})
+	f.toFeed(feed.GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 3}}}) // the client asked before the lag
+	f.toFeed(feed.GetRepair{Session: 1, RepairID: sess.repairID, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 6}}})
 	if got := c.take(t); len(got) != 2 || got[1].(*wire.Frame).Sections[0].Sequence != 3 || sess.lagging {
 		t.Fatalf("got %+v, want a second repair from sequence 3", got)
 	}
 
 	c.stalled = true
 	f.toSubscriber(StatusChanged{Session: 1}) // the socket keeps it
-	f.toFeed(GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
+	f.toFeed(feed.GetRepair{Session: 1, Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: 2}}})
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	if got := c.take(t); len(got) != 2 || got[1].(*wire.Frame).Sections[0].Sequence != 2 {
 		t.Errorf("got %+v, want the status and a repair from sequence 2", got)
 	}
@@ -117,7 +118,7 @@ func TestSubscriberMatchesRepairsToRequests(t *testing.T) {
 
 // The base that a session waits for is not lost among its answers.
 func TestSubscriberNeverDropsTheBase(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	f.frame(chunk0, 1, tile(1, 1))
 	c := f.open(1, "")
 	c.take(t)
@@ -130,7 +131,7 @@ func TestSubscriberNeverDropsTheBase(t *testing.T) {
 	}
 	f.frame(chunk0, 2, tile(1, 2))
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got := c.take(t)
 	if b, ok := got[1].(*wire.Base); !ok || b.Tick != 2 || b.Chunks[0].Sequence != 2 || len(got) != sessionRepliesMax+2 {
 		t.Fatalf("got %+v, want the base of tick 2 before the queued replies", got)
@@ -142,7 +143,7 @@ func TestSubscriberNeverDropsTheBase(t *testing.T) {
 }
 
 func TestSubscriberLimitsQueuedReplies(t *testing.T) {
-	f := newSubscriberFixture(t)
+	f := newFixture(t)
 	c := f.openViewer(1)
 	c.stalled = true
 	for i := range sessionRepliesMax + 3 {
@@ -152,7 +153,7 @@ func TestSubscriberLimitsQueuedReplies(t *testing.T) {
 		t.Fatalf("%d replies queued, %d dropped; want a full queue and 2", n, f.sub.Counters().RepliesDropped)
 	}
 	c.stalled = false
-	f.toSubscriber(SubscriberTick{})
+	f.toSubscriber(Tick{})
 	got := c.take(t)
 	if last := got[len(got)-1].(*wire.Placed); len(got) != sessionRepliesMax+1 || last.Turn != sessionRepliesMax+2 {
 		t.Errorf("got %d answers ending with %+v, want only the oldest ones dropped", len(got), last)

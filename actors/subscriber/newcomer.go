@@ -1,4 +1,4 @@
-package feed
+package subscriber
 
 import (
 	"github.com/placed-board/placed/actors/user"

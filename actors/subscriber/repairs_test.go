@@ -1,8 +1,9 @@
-package feed
+package subscriber
 
 import (
 	"testing"
 
+	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
 	"github.com/placed-board/placed/wire"
 )
@@ -10,19 +11,19 @@ import (
 // Clients repeat their requests while the feed is slow. If each reached the feed, it would never catch up.
 func TestRepairsWaitAndMerge(t *testing.T) {
 	t.Run("in a crowd", func(t *testing.T) { checkRepairQueue(t, newCrowdFixture(t)) })
-	t.Run("of few viewers", func(t *testing.T) { checkRepairQueue(t, newSubscriberFixture(t)) })
+	t.Run("of few viewers", func(t *testing.T) { checkRepairQueue(t, newFixture(t)) })
 }
 
-func checkRepairQueue(t *testing.T, f *subscriberFixture) {
+func checkRepairQueue(t *testing.T, f *fixture) {
 	for id := range wire.SessionID(3) {
 		f.openViewer(id)
 	}
-	ask := func(id wire.SessionID, sequence uint64) SubscriberMessage {
+	ask := func(id wire.SessionID, sequence uint64) Message {
 		return FromClient{Session: id, Message: &wire.Repair{Chunks: []wire.ChunkAt{{Chunk: chunk0, Sequence: sequence}}}}
 	}
-	wantRequest := func(cause SubscriberMessage, id wire.SessionID, sequence uint64) {
+	wantRequest := func(cause Message, id wire.SessionID, sequence uint64) {
 		t.Helper()
-		got := coretest.One[ToFeed](t, f.sub.Receive(f.nowMs, cause)).Message.(GetRepair)
+		got := coretest.One[ToFeed](t, f.sub.Receive(f.nowMs, cause)).Message.(feed.GetRepair)
 		if got.Session != id || len(got.Chunks) != 1 || got.Chunks[0].Sequence != sequence {
 			t.Errorf("got %+v, want one chunk from %d for session %d", got, sequence, id)
 		}
@@ -30,11 +31,11 @@ func checkRepairQueue(t *testing.T, f *subscriberFixture) {
 	for range runningRepairsMax {
 		wantRequest(ask(0, 1), 0, 1)
 	}
-	for _, m := range []SubscriberMessage{ask(1, 7), ask(2, 1), ask(1, 5), ask(1, 7), SubscriberTick{}} {
+	for _, m := range []Message{ask(1, 7), ask(2, 1), ask(1, 5), ask(1, 7), Tick{}} {
 		coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, m))
 	}
-	wantRequest(RepairReply{Session: 0}, 1, 5)
+	wantRequest(FromFeed{feed.RepairReply{Session: 0}}, 1, 5)
 	f.nowMs += HeartbeatMs // the feed's answers are lost
-	wantRequest(SubscriberTick{}, 2, 1)
-	coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, RepairReply{Session: 2}))
+	wantRequest(Tick{}, 2, 1)
+	coretest.None[ToFeed](t, f.sub.Receive(f.nowMs, FromFeed{feed.RepairReply{Session: 2}}))
 }
