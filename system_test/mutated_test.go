@@ -47,7 +47,7 @@ func writeOverlay(dir string) (string, error) {
 	mutants := filepath.Join(root, "system_test", "testdata", "mutants")
 	replace := map[string]string{
 		filepath.Join(root, "cmd", "placed", "mutant.go"):    filepath.Join(mutants, "store.go"),
-		filepath.Join(root, "actors", "user", "mutant.go"):   filepath.Join(mutants, "user.go"),
+		filepath.Join(root, "actors", "shard", "mutant.go"):  filepath.Join(mutants, "shard.go"),
 		filepath.Join(root, "actors", "feed", "mutant.go"):   filepath.Join(mutants, "feed.go"),
 		filepath.Join(root, "store", "migrate", "mutant.go"): filepath.Join(mutants, "migrate.go"),
 		filepath.Join(root, "store", "pebble", "mutant.go"):  filepath.Join(mutants, "disk.go"),

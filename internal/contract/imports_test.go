@@ -47,9 +47,11 @@ var folderImports = map[string][]string{
 
 // coreImports has the cores, which are the packages beside the shells in actors/. All of them may also import board and store.
 var coreImports = map[string][]string{
-	"actors/envelope":   {"actors/feed", "actors/region", "actors/user", "wire"},
-	"actors/feed":       {"actors/region", "actors/user", "actors/partition", "wire"},
-	"actors/region":     {"actors/user", "actors/partition"},
+	"actors/envelope":   {"actors/subscriber", "actors/feed", "actors/region", "actors/shard", "actors/user", "wire"},
+	"actors/subscriber": {"actors/feed", "actors/user", "actors/partition", "wire"},
+	"actors/feed":       {"actors/region", "actors/partition", "wire"},
+	"actors/region":     {"actors/shard", "actors/partition"},
+	"actors/shard":      {"actors/user", "actors/partition"},
 	"actors/user":       {"actors/partition", "wire"},
 	"actors/settings":   {"actors/partition"},
 	"actors/partition":  {},

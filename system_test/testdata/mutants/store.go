@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/user"
+	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/store"
 )
 
@@ -33,7 +33,7 @@ func mutantStore(s store.Store) store.Store {
 		feed.IgnoreGaps = true
 		return s
 	case mutantRoom:
-		user.IgnoreRoom = true
+		shard.IgnoreRoom = true
 		return s
 	case mutantFence:
 		return &unfencedStore{s}
