@@ -12,8 +12,6 @@ import (
 	"github.com/placed-board/placed/moderation/parties"
 )
 
-// To see the tables: go test ./moderation -run Scenes -v
-
 const seedsPerScene = 5
 
 // spotOf returns what a node knows when the host opens a scene's report.
@@ -27,6 +25,9 @@ func spotOf(o scenes.Outcome) parties.Spot {
 
 // firstScreen is how many people's pictures a phone shows before a ban, without scrolling.
 const firstScreen = 12
+
+// wholeShare is the share of an attack's visible tiles that counts as the whole attack.
+const wholeShare = 0.95
 
 // chosenPictures returns the placements of the parties that a host would choose: those with most of the visible
 // offending tiles. held is their share of those tiles. The host taps up to two pictures for a crowd, which leaves
@@ -44,7 +45,7 @@ func chosenPictures(o scenes.Outcome) (chosen []board.TileChange, held float64) 
 		taps = max(taps, len(o.AttackedMs))
 	}
 	for _, party := range all[:min(len(all), taps)] {
-		if held < 0.95 {
+		if held < wholeShare {
 			chosen = append(chosen, party.Changes...)
 			held = float64(count(chosen)) / float64(max(1, len(offending)))
 		}
@@ -70,50 +71,24 @@ func bystanderRanks(o scenes.Outcome, chosen []board.TileChange) (ranks []int) {
 	return ranks
 }
 
-// checkAttacks plays each attack with several seeds. In nine plays of ten, the chosen pictures must hold 95 % of it.
-// In nine plays of ten, the first screen before a ban must show all bystanders in those pictures.
-func checkAttacks(t *testing.T, attacks []scenes.Scene) {
-	var whole, inSight, withoutBystanders int
-	for _, attack := range attacks {
-		var percents, bystanders []int
-		for seed := range uint64(seedsPerScene) {
-			o := attack.Play(seed + 1)
-			if o.Report == nil {
-				t.Fatalf("%s, seed %d: nobody reports", attack.Name, seed+1)
-			}
-			chosen, held := chosenPictures(o)
-			ranks := bystanderRanks(o, chosen)
-			if held >= 0.95 {
-				whole++
-			}
-			if len(ranks) == 0 {
-				withoutBystanders++
-			}
-			if len(ranks) == 0 || slices.Max(ranks) < firstScreen {
-				inSight++
-			}
-			percents, bystanders = append(percents, int(100*held)), append(bystanders, len(ranks))
-		}
-		t.Logf("%3d %% in the pictures, with %2d bystanders: %s", percents, bystanders, attack.Name)
-	}
-	plays := seedsPerScene * len(attacks)
-	t.Logf("ALL: of %d plays, %d are whole, %d have no bystander, and %d have none beyond the first screen",
-		plays, whole, withoutBystanders, inSight)
-	if 10*min(whole, inSight) < 9*plays {
-		t.Error("want nine plays of ten whole, and nine of ten without a bystander beyond the first screen")
-	}
-}
-
 // A host who taps a few pictures must get the whole attack, and see at once who does not belong to it.
 func TestScenesWithAnAttack(t *testing.T) {
 	t.Parallel()
-	checkAttacks(t, slices.Concat(scenes.Attacks(), scenes.MisleadingAttacks()))
-}
-
-// These scenes were written without knowledge of the rules. Do not tune the rules on them.
-func TestScenesThatAreHeldOut(t *testing.T) {
-	t.Parallel()
-	checkAttacks(t, scenes.HeldOutAttacks())
+	for _, attack := range scenes.Attacks() {
+		t.Run(attack.Name, func(t *testing.T) {
+			for seed := uint64(1); seed <= seedsPerScene; seed++ {
+				o := attack.Play(seed)
+				chosen, held := chosenPictures(o)
+				if held < wholeShare {
+					t.Errorf("seed %d: the pictures hold %.2f of the attack, want %.2f", seed, held, wholeShare)
+				}
+				ranks := bystanderRanks(o, chosen)
+				if len(ranks) > 0 && slices.Max(ranks) >= firstScreen {
+					t.Errorf("seed %d: the bystanders have the ranks %v, want all on the first screen", seed, ranks)
+				}
+			}
+		})
+	}
 }
 
 // Bystanders may share the vandal's party. In a small one, all have a picture. In a large one, they must come first.
@@ -182,14 +157,11 @@ func hasBurst(o scenes.Outcome) bool {
 }
 
 // A program that reads bursts must not be alarmed by people who paint on blank tiles.
-// The other false alarms that this test prints are why the desk shows no bursts.
+// Honest people who repaint art do cause bursts, which is why the desk shows none.
 func TestScenesWithoutAnAttack(t *testing.T) {
 	t.Parallel()
-	onBlankTiles := len(scenes.OnBlankTiles())
-	for i, peaceful := range append(scenes.Peaceful(), scenes.HeldOutPeaceful()...) {
-		isAlarming := hasBurst(peaceful.Play(1))
-		t.Logf("a false burst in the API: %-5t %s", isAlarming, peaceful.Name)
-		if isAlarming && i < onBlankTiles {
+	for _, peaceful := range scenes.OnBlankTiles() {
+		if hasBurst(peaceful.Play(1)) {
 			t.Errorf("%s: painting on blank tiles is a burst", peaceful.Name)
 		}
 	}

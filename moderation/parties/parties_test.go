@@ -44,6 +44,19 @@ var shapes = map[string]func(c *canvas){
 			c.put("lead", i, at%50, at/50, 3)
 		}
 	},
+	"30 names with one tile each, in 15 colours": func(c *canvas) {
+		for i := range 30 {
+			c.put("lead", i, i%6, i/6, 1+i%15)
+		}
+	},
+	"two people spray six colours each over a flag": func(c *canvas) {
+		for i := range 96 {
+			c.put("artist", 0, i%12, i/12, 1)
+		}
+		for i := range 48 {
+			c.put("lead", i%2, i%12, i/12, 2+i%12)
+		}
+	},
 	"each guest paints one column of a flag": func(c *canvas) {
 		for i := range 96 {
 			c.put("lead", i%12, 30+i%12, i/12, 8+i/24)

@@ -112,6 +112,14 @@ func Sloppy(brush Brush, oneIn int) Brush {
 	}
 }
 
+// onFreeTiles skips the turns in which another brush would cover a colour.
+func onFreeTiles(brush Brush) Brush {
+	return func(s *Stage, person Person) (board.Point, board.Colour, bool) {
+		tile, colour, ok := brush(s, person)
+		return tile, colour, ok && s.Colour(tile) == Blank
+	}
+}
+
 func tileIn(s *Stage, area board.Rect) board.Point {
 	return board.Point{X: area.X + s.Random.IntN(area.Width), Y: area.Y + s.Random.IntN(area.Height)}
 }

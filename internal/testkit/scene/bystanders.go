@@ -47,13 +47,13 @@ func drawingsOnSky(e event) {
 	e.reportAttack(class[4], 10)
 }
 
-// shortenedWord has a report of words on a tile of the artist, because the vandal's tiles are white.
+// shortenedWord has a report on a tile of the artist, because the vandal's tiles are white.
 func shortenedWord(e event) {
 	class := e.People(8, "school")
 	e.during(0, 3, e.Paint, class[2:], Draw(sprite(heartSprite, 14, 30, 2)))
 	e.during(0, 6, e.Paint, class[:1], DrawInOrder(words("CLASS", 9, 20, 1, blue), 2))
 	e.during(7, 9, e.Attack, class[1:2], DrawInOrder(words("CL", 9, 20, 1, Blank), 2))
-	e.ReportTileOf(class[:1], class[2], ReasonText, e.start(9), hostDelay)
+	e.ReportTileOf(class[:1], class[2], e.start(9), hostDelay)
 }
 
 // recoloured returns the picture with one colour replaced by another.

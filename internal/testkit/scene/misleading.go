@@ -4,9 +4,9 @@ package scene
 
 import "slices"
 
-// MisleadingAttacks returns attacks in which the reported tile leads to an innocent person, or to only a part of
+// misleadingReports returns attacks in which the reported tile leads to an innocent person, or to only a part of
 // the drawing. Each comes at three paces.
-func MisleadingAttacks() []Scene {
+func misleadingReports() []Scene {
 	return slices.Concat(
 		atEveryPace("a tile is reported that somebody has just cleaned", cleanedTile),
 		atEveryPace("a troll cuts a skull out of a square, and reports it", framedArtist),
@@ -20,15 +20,7 @@ func MisleadingAttacks() []Scene {
 func FalseReports() []Scene {
 	return slices.Concat(
 		atEveryPace("a flag is falsely reported", reportedFlag),
-		atEveryPace("both sides of a border war report each other", borderWar),
-	)
-}
-
-// ReportsOfOnePlayer returns true reports of a bot and of a name. No tile offends. Each comes at three paces.
-func ReportsOfOnePlayer() []Scene {
-	return slices.Concat(
-		atEveryPace("one of ten painters is a bot", botInTeam),
-		atEveryPace("one of ten painters has a rude name", rudeNameInTeam),
+		atEveryPace("one side of a border war reports the other", borderWar),
 	)
 }
 
@@ -39,7 +31,7 @@ func cleanedTile(e event) {
 	e.during(7, 11, e.Attack, e.People(3, ""), Draw(skull))
 	cleaner := e.People(1, "")
 	e.during(11, 12, e.Paint, cleaner, DrawInOrder(skull.in(Blank), 3))
-	e.ReportTileOf(cleaner, neighbours[0], ReasonPicture, e.start(12), hostDelay)
+	e.ReportTileOf(cleaner, neighbours[0], e.start(12), hostDelay)
 }
 
 func framedArtist(e event) {
@@ -50,7 +42,7 @@ func framedArtist(e event) {
 	e.during(0, 13, e.Paint, artist, DrawInOrder(square, 2))
 	cutOut := square.without(sprite(blackSkullSprite, 32, 30, 1)).in(yellow)
 	e.during(14, 20, e.Attack, troll, DrawInOrder(cutOut, 3))
-	e.ReportTileOf(artist, troll[0], ReasonPicture, e.start(20), hostDelay)
+	e.ReportTileOf(artist, troll[0], e.start(20), hostDelay)
 }
 
 func filledOutline(e event) {
@@ -60,7 +52,7 @@ func filledOutline(e event) {
 	e.during(2, 7, e.Attack, troll, DrawInOrder(skull.only(Black), 2))
 	e.during(8, 13, e.Attack, troll, DrawInOrder(skull.only(silver), 2))
 	isFilling := func(p placement) bool { return p.isAttack && p.Colour == silver }
-	e.report(neighbours[0], ReasonPicture, e.start(13), hostDelay, isFilling)
+	e.report(neighbours[0], e.start(13), hostDelay, isFilling)
 }
 
 func fiveTiles(e event) {
@@ -89,39 +81,14 @@ func ownBanner(e event) {
 func reportedFlag(e event) {
 	e.team(2, 0, 10, sprite(heartSprite, 58, 30, 2))
 	painters := e.team(12, 5, 10, Flag(rect(26, 28, 28, 18), red, orange, yellow, green, blue, purple))
-	e.ReportTileOf(painters, e.visitors(10, 10)[0], ReasonPicture, e.start(10), hostDelay)
+	e.ReportTileOf(painters, e.visitors(10, 10)[0], e.start(10), hostDelay)
 }
 
 func borderWar(e event) {
 	west := e.team(8, 0, 12, Flag(rect(18, 30, 24, 15), Black, red, yellow))
 	east := e.team(8, 1, 12, tricolour(rect(38, 30, 24, 15), green, silver, orange))
 	e.visitors(10, 12)
-	reportBorder := func(by Person, others []Person) {
-		e.report(by, ReasonPicture, e.start(12), hostDelay, func(p placement) bool {
-			return p.Covers && slices.ContainsFunc(others, func(other Person) bool { return other.ID == p.User })
-		})
-	}
-	reportBorder(west[0], east)
-	reportBorder(east[0], west)
-}
-
-// village returns a picture that keeps ten people busy for more than ten rounds.
-func village() Picture {
-	land := Flag(rect(16, 24, 48, 30), cyan, cyan, green)
-	return storyOver(land, sprite(houseSprite, 20, 30, 2), sprite(houseSprite, 42, 32, 2))
-}
-
-func botInTeam(e event) {
-	picture := village()
-	e.team(9, 0, 10, picture)
-	bot := e.People(1, "")
-	e.outcome.Bot = bot[0].ID
-	e.program(0, 10, e.Paint, bot, DrawInOrder(picture, 1))
-	e.ReportTileOf(bot, e.visitors(10, 10)[0], ReasonBot, e.start(10), hostDelay)
-}
-
-func rudeNameInTeam(e event) {
-	painters := e.team(10, 0, 14, village())
-	e.outcome.RudelyNamed = painters[0].ID
-	e.ReportTileOf(painters[:1], e.visitors(10, 14)[0], ReasonText, e.start(14), hostDelay)
+	e.report(west[0], e.start(12), hostDelay, func(p placement) bool {
+		return p.Covers && slices.ContainsFunc(east, func(other Person) bool { return other.ID == p.User })
+	})
 }

@@ -2,13 +2,6 @@ package scene
 
 import "github.com/placed-board/placed/board"
 
-// The reasons of reports, as the API spells them.
-const (
-	ReasonPicture = "picture"
-	ReasonText    = "text" // offensive words, or an offensive name
-	ReasonBot     = "bot"
-)
-
 // Outcome is what has happened in a scene. Times are milliseconds from its start.
 type Outcome struct {
 	Bounds board.Rect
@@ -19,28 +12,20 @@ type Outcome struct {
 	Networks   map[board.UserID]string
 	// AttackedMs has the time of each raider's first tile of an attack.
 	AttackedMs map[board.UserID]int64
-	// Bot is a program, and RudelyNamed has an offensive name. Their tiles are harmless. Most scenes have neither.
-	Bot, RudelyNamed board.UserID
-	Reports          []Report // in time order
-	Report           *Report  // the first of Reports, or nil
+	Report     *Report // nil if nobody reports
 }
 
 // Report is a player's report about a tile. It may be mistaken or malicious.
 type Report struct {
 	About    board.TileChange
 	Reporter board.UserID
-	Reason   string
-	AtMs     int64 // when the player sends it
 	LookMs   int64 // when the host opens it
 }
 
 // IsInnocent reports whether somebody has broken no rule until a time.
 func (o *Outcome) IsInnocent(user board.UserID, atMs int64) bool {
 	attackedMs, attacks := o.AttackedMs[user]
-	if attacks && attackedMs <= atMs {
-		return false
-	}
-	return user != o.Bot && user != o.RudelyNamed
+	return !attacks || attackedMs > atMs
 }
 
 // Shown returns the newest placement of each painted tile at a time: those of an attack, and the others.

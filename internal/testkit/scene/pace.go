@@ -13,8 +13,10 @@ type pace struct {
 
 var (
 	quick       = pace{name: "at 5 s", cooldown: 5 * second}
+	halfMinute  = pace{name: "at 30 s", cooldown: 30 * second}
 	fiveMinutes = pace{name: "at 5 min", cooldown: 5 * minute}
 	weekend     = pace{name: "over a weekend", cooldown: 5 * minute, hasBreaks: true}
+	schoolWeek  = pace{name: "over school days", cooldown: minute, hasBreaks: true}
 )
 
 const (
@@ -81,6 +83,15 @@ func (e event) during(from, until int, act func([]Person, Shift, Brush), people 
 	}
 }
 
+// comeAndGo is like during, but each person stays for only some of the rounds.
+func (e event) comeAndGo(from, until int, act func([]Person, Shift, Brush), people []Person, brush Brush) {
+	for i := range people {
+		first := from + e.Random.IntN(until-from)
+		last := first + e.Random.IntN(until-first)
+		e.during(first, last+1, act, people[i:i+1], brush)
+	}
+}
+
 // team returns new people who draw a picture, and look after it for some rounds.
 func (e event) team(count, from, until int, picture Picture) []Person {
 	people := e.People(count, "")
@@ -93,7 +104,7 @@ func (e event) visitors(count, until int) []Person {
 	people := e.People(count, "")
 	for i := range people {
 		round := e.Random.IntN(until)
-		e.during(round, round+1, e.Paint, people[i:i+1], heldOutOnBlank(Doodle(e.Bounds, storyCrayons()...)))
+		e.during(round, round+1, e.Paint, people[i:i+1], onFreeTiles(Doodle(e.Bounds, crayons...)))
 	}
 	return people
 }
@@ -104,4 +115,9 @@ func (e event) program(from, until int, act func([]Person, Shift, Brush), names 
 	for at := e.start(from); at < e.start(until); at += e.pace.cooldown + lag {
 		act(names, Shift{From: at, Until: at + lag, Pause: lag}, brush)
 	}
+}
+
+// reportAttack lets somebody report a tile of the attack at the start of a round.
+func (e event) reportAttack(by Person, round int) {
+	e.Report(by, e.start(round), hostDelay)
 }

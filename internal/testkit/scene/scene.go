@@ -1,7 +1,8 @@
 // Package scene simulates events on a board, and knows of each painter whether they are honest.
-// The tests of package moderation and of the desk use these scenes. A seed decides everything that is random.
+// The tests of package moderation use these scenes. A seed decides everything that is random.
 //
 // Begin with Stage, on which a scene's script acts. brushes.go has the ways to paint, and Outcome is the result.
+// The scripts are in raids.go, drawings.go, misleading.go, bystanders.go and peaceful.go.
 package scene
 
 import (
@@ -49,7 +50,7 @@ type Stage struct {
 	people  int
 	outcome Outcome
 
-	cooldown      time.Duration          // 0 unless the script calls SetCooldown
+	cooldown      time.Duration          // shortestPause, unless the script calls SetCooldown
 	readyMs       map[board.UserID]int64 // when each person's cooldown ends
 	shortestPause time.Duration          // of all shifts
 }
@@ -74,7 +75,7 @@ func (sc Scene) Play(seed uint64) Outcome {
 	s.outcome = Outcome{Bounds: bounds, Networks: map[board.UserID]string{}, AttackedMs: map[board.UserID]int64{}}
 	s.readyMs = map[board.UserID]int64{}
 	sc.Script(s)
-	s.outcome.CooldownMs = cmp.Or(s.outcome.CooldownMs, s.shortestPause.Milliseconds())
+	s.SetCooldown(cmp.Or(s.cooldown, s.shortestPause))
 	slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	for _, step := range s.steps {
 		step.do()
@@ -160,17 +161,17 @@ func (s *Stage) Colour(tile board.Point) board.Colour {
 // Report lets somebody report a random tile that shows an attack at a time. The host opens the report after a delay.
 // If the attack shows nowhere at that time, nobody reports.
 func (s *Stage) Report(by Person, at, delay time.Duration) {
-	s.report(by, ReasonPicture, at, delay, func(p placement) bool { return p.isAttack })
+	s.report(by, at, delay, func(p placement) bool { return p.isAttack })
 }
 
 // ReportTileOf is like Report, but the tile is one that any of some people has painted. They may be innocent.
-func (s *Stage) ReportTileOf(painters []Person, by Person, reason string, at, delay time.Duration) {
-	s.report(by, reason, at, delay, func(p placement) bool {
+func (s *Stage) ReportTileOf(painters []Person, by Person, at, delay time.Duration) {
+	s.report(by, at, delay, func(p placement) bool {
 		return slices.ContainsFunc(painters, func(painter Person) bool { return painter.ID == p.User })
 	})
 }
 
-func (s *Stage) report(by Person, reason string, at, delay time.Duration, matches func(placement) bool) {
+func (s *Stage) report(by Person, at, delay time.Duration, matches func(placement) bool) {
 	s.steps = append(s.steps, step{at, func() {
 		var visible []board.TileChange
 		for _, change := range s.outcome.Changes {
@@ -182,10 +183,7 @@ func (s *Stage) report(by Person, reason string, at, delay time.Duration, matche
 		if len(visible) == 0 {
 			return
 		}
-		report := Report{About: Pick(s, visible), Reporter: by.ID, Reason: reason}
-		report.AtMs, report.LookMs = at.Milliseconds(), (at + delay).Milliseconds()
-		s.outcome.Reports = append(s.outcome.Reports, report)
-		s.outcome.Report = &s.outcome.Reports[0]
+		s.outcome.Report = &Report{About: Pick(s, visible), Reporter: by.ID, LookMs: (at + delay).Milliseconds()}
 	}})
 }
 

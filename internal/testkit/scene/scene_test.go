@@ -7,10 +7,10 @@ import (
 	"github.com/placed-board/placed/board"
 )
 
-// A scene that lacks its report, or that no real board allows, would make the desk's figures meaningless.
+// A scene that lacks its report, or that no real board allows, would prove nothing about the desk.
 func TestScenesAreReportedAndKeepTheirCooldown(t *testing.T) {
-	attacks := slices.Concat(MisleadingAttacks(), HeldOutAttacks(), WithBystanders())
-	for i, sc := range slices.Concat(attacks, FalseReports(), HeldOutFalseReports(), ReportsOfOnePlayer()) {
+	attacks := slices.Concat(Attacks(), WithBystanders())
+	for i, sc := range slices.Concat(attacks, FalseReports()) {
 		for seed := uint64(1); seed <= 5; seed++ {
 			o := sc.Play(seed)
 			if o.Report == nil {
