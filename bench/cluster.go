@@ -142,3 +142,22 @@ func (c *clusterCommand) Run(ctx context.Context, out *output) (err error) {
 			measure.Median(ratios), crossNodeMax(c.Nodes), "%.3f"))
 	return out.finish(report)
 }
+
+// countRequests runs do, and returns how many requests all nodes have sent to Cassandra meanwhile, by operation and in all.
+func countRequests(ctx context.Context, srv *server, do func() error) (byOp map[string]int, total int, _ error) {
+	byOp = map[string]int{}
+	add := func(sign int) error {
+		for _, node := range srv.node.Nodes() {
+			counts, err := node.CassandraRequests(ctx)
+			if err != nil {
+				return err
+			}
+			for op, count := range counts {
+				byOp[op], total = byOp[op]+sign*count, total+sign*count
+			}
+		}
+		return nil
+	}
+	err := errors.Join(add(-1), do(), add(1))
+	return byOp, total, err
+}

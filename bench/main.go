@@ -32,22 +32,13 @@ type commands struct {
 	Crowd     crowdCommand     `cmd:"" group:"operators" help:"Measure a large crowd on one board: placements, frames, memory, a killed edge, a restart, and a rush of page loads. With --store=cassandra, on a cluster."`
 	Watchers  watchersCommand  `cmd:"" group:"operators" help:"Measure many people who poll the live feed through nginx and Varnish: what reaches the node, and how soon they see placements."`
 
-	Sweep       sweepCommand       `cmd:"" group:"developers" help:"Time every route and command, on a usual board and on one ten times as large, and print the worst first."`
-	Edge        edgeCommand        `cmd:"" group:"developers" help:"Compare the time to an acknowledgement through an edge and directly."`
-	Cost        costCommand        `cmd:"" group:"developers" help:"Compare two binaries: the CPU time of an idle node, and the highest rate of placements."`
-	Replay      replayCommand      `cmd:"" group:"developers" help:"Replay a recorded history through real sessions, sped up."`
-	Memory      memoryCommand      `cmd:"" group:"developers" help:"Measure resident memory per idle session."`
-	Loss        lossCommand        `cmd:"" group:"developers" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
-	Cluster     clusterCommand     `cmd:"" group:"developers" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
-	Scaling     scalingCommand     `cmd:"" group:"developers" help:"Count the requests to Cassandra for a placement, with one node and with six. Needs a running Cassandra."`
-	SlowReaders slowReadersCommand `cmd:"" group:"developers" help:"Measure how much stalled readers delay the others."`
-	People      peopleCommand      `cmd:"" group:"developers" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
-	Import      importCommand      `cmd:"" group:"developers" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
-	Generate    generateCommand    `cmd:"" group:"developers" help:"Write a history in the 2017 format, for import."`
-	Echo        echoCommand        `cmd:"" group:"developers" help:"Baseline: round trips of a bare websocket echo."`
-	Pebble      pebbleCommand      `cmd:"" group:"developers" help:"Baseline: Pebble alone, with two durable commits for each placement."`
-	Cassandra   cassandraCommand   `cmd:"" group:"developers" help:"Baseline: plain conditional inserts into a running Cassandra."`
-	Fanout      fanoutCommand      `cmd:"" group:"developers" help:"Baseline: send one frame to many raw sockets. --against-placed compares a node with it."`
+	Sweep    sweepCommand    `cmd:"" group:"developers" help:"Time every route and command, on a usual board and on one ten times as large, and print the worst first."`
+	Replay   replayCommand   `cmd:"" group:"developers" help:"Replay a recorded history through real sessions, sped up."`
+	Loss     lossCommand     `cmd:"" group:"developers" help:"Measure the continuous backup: what it costs, and what a lost server loses. Needs SeaweedFS."`
+	Cluster  clusterCommand  `cmd:"" group:"developers" help:"Compare the CPU time per placement of a cluster and a single node. Needs a running Cassandra."`
+	People   peopleCommand   `cmd:"" group:"developers" help:"Measure claims of names: their rate, restarts with a million names, and how much they delay placements."`
+	Import   importCommand   `cmd:"" group:"developers" help:"Measure import and export of a history as large as that of 2017, and verify the board."`
+	Generate generateCommand `cmd:"" group:"developers" help:"Write a history in the 2017 format, for import."`
 
 	EchoServer echoServerCommand `cmd:"" hidden:"" help:"The echo baseline's server; started by bench itself."`
 	Visitors   visitorsCommand   `cmd:"" hidden:"" help:"People who open the page; started by bench itself."`

@@ -104,31 +104,16 @@ func TestUsageErrorsAreOneLineAndCode2(t *testing.T) {
 		{"sweep", "--scale", "0"},
 		{"sweep", "--side", "250"},
 		{"sweep", "--quiet=-1s"},
-		{"echo", "--sessions", "0"},
-		{"cost", "--against-placed", "old", "--pairs", "0"},
-		{"cost", "--against-placed", "old", "--users", "0"},
-		{"cost", "--against-placed", "old", "--duration", "0s"},
-		{"cost", "--against-placed", "old", "--warmup=-1s"},
-		{"pebble", "--in-flight", "8,0"},
-		{"pebble", "--slots", "0"},
-		{"memory", "--users=-1"},
 		{"people", "--claim-rate", "0"},
-		{"cassandra", "--concurrencies", "0"},
-		{"scaling", "--nodes", "1"},
-		{"fanout", "--connections", "0"},
-		{"fanout", "--against-placed", "--pairs", "0"},
 		{"replay"},
 		{"replay", "no-such-file.csv"},
 		{"replay", "main.go", "--speed", "0"},
 		{"replay", "main.go", "--sessions", "0"},
 		{"storm", "--pairs", "2", "--report", "x.html"},
-		{"memory", "--sessions", "0"},
 		{"cluster", "--nodes", "1"},
 		{"cluster", "--rate", "0"},
 		{"storm", "--nodes", "3"},
 		{"storm", "--store", "cassandra", "--latency-limits", "--closed-loop"},
-		{"slow-readers", "--readers", "4", "--stopped", "4"},
-		{"slow-readers", "--users", "0"},
 		{"watchers", "--watchers", "0"},
 		{"watchers", "--duration", "10s"},
 		{"watchers", "--restarts", "--caches", "none"},
@@ -153,8 +138,7 @@ func TestHelpListsTheOperatorsCommandsFirstAndNoHelpers(t *testing.T) {
 		got = append(got, match[1])
 	}
 	want := strings.Fields(`operators rehearsal storm crowd watchers
-		developers sweep edge cost replay memory loss cluster scaling slow-readers
-		people import generate echo pebble cassandra fanout`)
+		developers sweep replay loss cluster people import generate`)
 	if !slices.Equal(got, want) {
 		t.Errorf("got the headings and commands %q, want %q", got, want)
 	}
@@ -164,25 +148,6 @@ func TestUnreachableServerFailsWithAMessage(t *testing.T) {
 	code, _, stderr := bench(t, "storm", "--url", "http://127.0.0.1:1", "--results", "")
 	if code != measure.ExitFail || !strings.Contains(stderr, "http://127.0.0.1:1") {
 		t.Errorf("exit code %d, message %q; want 1 and the address", code, stderr)
-	}
-}
-
-func TestEchoPrintsAndWritesItsFigures(t *testing.T) {
-	report, stdout, stderr := benchReport(t, "echo", "--sessions", "10", "--answer-bytes", "7",
-		"--duration", "100ms", "--warmup", "0s")
-	wantFigures(t, report, "echoRoundTripsPerSecond")
-	if report.ExitCode != measure.ExitPass || !strings.Contains(stdout, "PASS") || stderr != "" {
-		t.Errorf("got exit code %d, want 0, a PASS line and no error", report.ExitCode)
-	}
-}
-
-func TestPebbleRunsEachNumberInFlight(t *testing.T) {
-	report, stdout, _ := benchReport(t, "pebble", "--in-flight", "1,8", "--slots", "3", "--dir", t.TempDir(),
-		"--duration", "10ms", "--warmup", "0s")
-	wantFigures(t, report, "pebblePlacementsPerSecondAt1", "pebblePlacementsPerSecondAt8")
-	wantChecks(t, report, "placements with 8 in flight", "store is on a disk")
-	if !strings.Contains(stdout, "pebble, 3 slots") {
-		t.Error("the output lacks the number of slots")
 	}
 }
 

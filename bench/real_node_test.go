@@ -55,17 +55,6 @@ func TestImport(t *testing.T) {
 	}
 }
 
-// The command mostly waits for the node to free its memory.
-func TestMemoryWithUsers(t *testing.T) {
-	t.Parallel()
-	report, _, progress := benchReport(t, "memory", "--users", "7", "--sessions", "2", "--idle", "0s")
-	wantFigures(t, report, "residentPeakMiB")
-	wantChecks(t, report, "peak resident MiB, 7 users and 2 sessions")
-	if want := "7 of 7 users have placed a tile"; !strings.Contains(progress, want) {
-		t.Errorf("the progress lines lack %q", want)
-	}
-}
-
 // Without Cassandra, the baseline of --pairs is the echo server.
 func TestStormPairsWithEcho(t *testing.T) {
 	t.Parallel()
@@ -140,28 +129,6 @@ func TestWatchers(t *testing.T) {
 				t.Errorf("the output lacks %s", want)
 			}
 		})
-	}
-}
-
-// TestEdgeAndCost compares a build with itself. benchReport fails if a storm loses a placement.
-func TestEdgeAndCost(t *testing.T) {
-	placed, err := target.Binary(t.Context(), os.Getenv("BENCH_PLACED"), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	brief := []string{"--placed", placed, "--pairs", "1", "--warmup", "0s", "--duration", "300ms"}
-	report, _, _ := benchReport(t, append([]string{"edge"}, brief...)...)
-	wantFigures(t, report, "edgeAckRatio")
-	cost := []string{"cost", "--against-placed", placed, "--users", "10", "--idle", "200ms"}
-	report, stdout, _ := benchReport(t, append(cost, brief...)...)
-	const want = "closed loop, 10 users, 1 listeners, seed 1, 300ms after a warm-up of 0s"
-	if !strings.Contains(stdout, want) {
-		t.Errorf("the output lacks %q", want)
-	}
-	wantChecks(t, report, "placements/s: new / old, median of 1 pairs")
-	wantFigures(t, report, "idleRatio")
-	if _, ok := report.Figures["rateRatio"]; !ok { // on a busy machine, so short a storm may reach 0
-		t.Error("the report lacks rateRatio")
 	}
 }
 

@@ -191,8 +191,3 @@ const boardSide = 1000
 type binaryFlag struct {
 	Placed string `help:"The placed binary to run. By default, bench builds it from this module." placeholder:"FILE" env:"BENCH_PLACED"`
 }
-
-// open starts the node.
-func (f *binaryFlag) open(ctx context.Context, width, height int, cooldown time.Duration) (*server, error) {
-	return (&targetFlags{Placed: f.Placed, Width: width, Height: height, Cooldown: cooldown}).open(ctx)
-}

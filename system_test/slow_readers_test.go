@@ -63,7 +63,7 @@ func fillSockets(t *testing.T, nodes ...*node) {
 }
 
 // TestSlowReaders stops 1% of the readers until the node finds their sockets full. While they are stopped, the others must place and
-// see every tile. Nobody is disconnected, and in the end all boards are equal (I5, I7). `bench slow-readers` measures the delay.
+// see every tile. Nobody is disconnected, and in the end all boards are equal (I5, I7).
 func TestSlowReaders(t *testing.T) {
 	t.Parallel()
 	n := startNode(t, "--width", "250", "--height", "200", "--cooldown", "0s")

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -47,8 +46,6 @@ type EchoConfig struct {
 type EchoResult struct {
 	PerSecond float64         // round trips per second
 	Latency   measure.Summary // of one round trip
-	ServerCPU time.Duration   // user and system time of the server's process per round trip; 0 where it cannot be read
-	ClientCPU time.Duration   // the same for the clients' process
 }
 
 // echoReady is the first line that the server process prints.
@@ -152,10 +149,6 @@ func Echo(ctx context.Context, config EchoConfig, serverArgs ...string) (EchoRes
 	for i, conn := range conns {
 		workers.Go(func() { loop.run(ctx, i, conn) })
 	}
-	_ = measure.TimerWait(ctx, loop.measureFrom) // ctx is checked below
-	before := readCPU(server.PID())
-	_ = measure.TimerWait(ctx, loop.end)
-	cpu := readCPU(server.PID()).minus(before)
 	workers.Wait()
 	if err := ctx.Err(); err != nil {
 		return EchoResult{}, err
@@ -166,7 +159,6 @@ func Echo(ctx context.Context, config EchoConfig, serverArgs ...string) (EchoRes
 	result := EchoResult{Latency: loop.latency.Summary()}
 	if n := result.Latency.Count; n > 0 {
 		result.PerSecond = float64(n) / config.Duration.Seconds()
-		result.ServerCPU, result.ClientCPU = cpu.server/time.Duration(n), cpu.client/time.Duration(n)
 	}
 	return result, nil
 }
@@ -217,14 +209,3 @@ func (l *echoLoop) run(ctx context.Context, session int, conn *websocket.Conn) {
 		sent = answered
 	}
 }
-
-type cpuPair struct{ server, client time.Duration }
-
-// readCPU returns the CPU time of both processes, or 0 where it is unavailable.
-func readCPU(serverPID int) cpuPair {
-	server, _ := measure.ProcessCPU(serverPID)
-	client, _ := measure.ProcessCPU(os.Getpid())
-	return cpuPair{server, client}
-}
-
-func (p cpuPair) minus(q cpuPair) cpuPair { return cpuPair{p.server - q.server, p.client - q.client} }

@@ -8,9 +8,6 @@ import (
 	"github.com/placed-board/placed/bench/measure"
 )
 
-// FrameBytes is the size of a 100 ms frame at 333 placements per second, including its websocket header.
-const FrameBytes = 107
-
 // fanoutEvery is the time between two bursts: the tick of placed.
 const fanoutEvery = 100 * time.Millisecond
 
@@ -18,7 +15,6 @@ const fanoutEvery = 100 * time.Millisecond
 type BurstResult struct {
 	Sent    int           // connections that took the whole frame
 	Refused int           // connections whose buffer was full or that had ended
-	Wall    time.Duration // of the loop
 	CPU     time.Duration // of the loop's thread, the kernel's part included
 }
 
@@ -36,13 +32,11 @@ type FanoutConfig struct {
 	FrameBytes  int
 	Bursts      int           // not counting one warm-up burst
 	Every       time.Duration // between bursts; at least fanoutEvery
-	Paused      bool          // the receivers stop reading during a burst and catch up after it: steadier, and a little cheaper
 }
 
 // FanoutResult is a series of bursts.
 type FanoutResult struct {
 	NsPerDelivery []float64 // CPU time, one value per burst
-	WallNs        []float64 // wall time per delivery, one value per burst
 	Refused       int       // sends that found a full buffer
 }
 
@@ -55,11 +49,11 @@ func Fanout(ctx context.Context, config FanoutConfig, sinkArgs ...string) (Fanou
 	}
 	defer sinks.Close()
 	defer fanout.Close()
-	return FanoutBursts(ctx, config, fanout, sinks)
+	return runBursts(ctx, config, fanout, sinks)
 }
 
-// FanoutBursts runs the bursts over sockets that are open already.
-func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, sinks *Sinks) (FanoutResult, error) {
+// runBursts runs the bursts over sockets that are open already.
+func runBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, sinks *Sinks) (FanoutResult, error) {
 	var result FanoutResult
 	frame := make([]byte, config.FrameBytes)
 	before, err := sinks.Stats(ctx)
@@ -69,17 +63,7 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 	want := before.Bytes
 	for burst := range config.Bursts + 1 {
 		next := time.Now().Add(max(fanoutEvery, config.Every))
-		if config.Paused {
-			if err := sinks.StopReading(ctx, sinkSocketsMax); err != nil {
-				return result, err
-			}
-		}
 		sent := fanout.Burst(frame)
-		if config.Paused {
-			if err := sinks.ResumeReading(ctx); err != nil {
-				return result, err
-			}
-		}
 		want += int64(sent.Sent) * int64(len(frame))
 		arriveCtx, cancel := context.WithTimeout(ctx, deliveryTimeout)
 		err := sinks.awaitBytes(arriveCtx, want)
@@ -89,7 +73,6 @@ func FanoutBursts(ctx context.Context, config FanoutConfig, fanout *RawFanout, s
 		}
 		if burst > 0 {
 			result.NsPerDelivery = append(result.NsPerDelivery, sent.PerDelivery())
-			result.WallNs = append(result.WallNs, float64(sent.Wall)/float64(max(1, sent.Sent)))
 			result.Refused += sent.Refused
 		}
 		if err := measure.TimerWait(ctx, next); err != nil {

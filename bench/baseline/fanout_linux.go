@@ -85,7 +85,7 @@ func (f *RawFanout) Burst(frame []byte) BurstResult {
 	runtime.LockOSThread() // so that the thread's CPU time is this loop's alone
 	defer runtime.UnlockOSThread()
 	var result BurstResult
-	before, start := threadCPU(), time.Now()
+	before := threadCPU()
 	for _, fd := range f.conns {
 		// A raw system call bypasses the Go scheduler, which would otherwise hand off the processor during this loop.
 		n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, uintptr(fd), uintptr(unsafe.Pointer(unsafe.SliceData(frame))), uintptr(len(frame)),
@@ -96,7 +96,7 @@ func (f *RawFanout) Burst(frame []byte) BurstResult {
 			result.Refused++
 		}
 	}
-	result.Wall, result.CPU = time.Since(start), threadCPU()-before
+	result.CPU = threadCPU() - before
 	runtime.KeepAlive(frame)
 	return result
 }

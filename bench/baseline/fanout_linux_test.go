@@ -5,15 +5,12 @@ import (
 )
 
 func TestFanoutDeliversEveryFrame(t *testing.T) {
-	for _, paused := range []bool{false, true} {
-		config := FanoutConfig{Connections: 30, FrameBytes: FrameBytes, Bursts: 2, Paused: paused}
-		result, err := Fanout(t.Context(), config, helperSink)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(result.NsPerDelivery) != 2 || result.NsPerDelivery[0] <= 0 || result.Refused != 0 {
-			t.Errorf("paused %v: %+v", paused, result)
-		}
+	result, err := Fanout(t.Context(), FanoutConfig{Connections: 30, FrameBytes: 100, Bursts: 2}, helperSink)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(result.NsPerDelivery) != 2 || result.NsPerDelivery[0] <= 0 || result.Refused != 0 {
+		t.Errorf("got %+v, want two timed bursts and no refusal", result)
 	}
 }
 

@@ -35,7 +35,7 @@ type SinkConfig struct {
 
 // sinkCommand is each later line of standard input; every one is answered with a line of SinkStats.
 type sinkCommand struct {
-	Do    string `json:"do"`    // "stats"; "pages"; "cut"; "stop" and "resume" reading on the first Count sockets
+	Do    string `json:"do"`    // "stats"; "pages"; "cut"; "stop" reading on the first Count sockets
 	Count int    `json:"count"` // sockets concerned, from the first
 	// Shown has the sequences that pages show now, with the command "pages".
 	Shown map[board.ChunkID]uint64 `json:"shown,omitempty"`
@@ -139,12 +139,6 @@ func (s *Sinks) PIDs() (pids []int) {
 // StopReading stops reading the first count sockets of each process, so that their receive buffers fill up.
 func (s *Sinks) StopReading(ctx context.Context, count int) error {
 	_, err := s.call(ctx, sinkCommand{Do: "stop", Count: count})
-	return err
-}
-
-// ResumeReading ends StopReading for all sockets.
-func (s *Sinks) ResumeReading(ctx context.Context) error {
-	_, err := s.call(ctx, sinkCommand{Do: "resume", Count: sinkSocketsMax})
 	return err
 }
 

@@ -138,7 +138,6 @@ func (s *sink) yieldToLoop() {
 func (s *sink) handle(command sinkCommand, out io.Writer) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	events := uint32(unix.EPOLLIN)
 	switch command.Do {
 	case "stats":
 		return s.writeStats(out)
@@ -151,14 +150,13 @@ func (s *sink) handle(command sinkCommand, out io.Writer) error {
 		}
 		return s.writeStats(out)
 	case "stop":
-		events = 0
-	case "resume":
+		// The loop below unsubscribes the sockets from all events.
 	default:
 		return fmt.Errorf("sink: unknown command %q", command.Do)
 	}
 	for fd, socket := range s.sockets {
 		if socket.number < command.Count {
-			if err := unix.EpollCtl(s.epoll, unix.EPOLL_CTL_MOD, socket.fd, &unix.EpollEvent{Events: events, Fd: fd}); err != nil {
+			if err := unix.EpollCtl(s.epoll, unix.EPOLL_CTL_MOD, socket.fd, &unix.EpollEvent{Fd: fd}); err != nil {
 				return fmt.Errorf("sink: %s: %w", command.Do, err)
 			}
 		}

@@ -38,12 +38,6 @@ func ProcessPeakRSS(pid int) (int64, error) {
 	return kib * 1024, err
 }
 
-// KernelSlab is the kernel's slab memory of the whole machine, in bytes: sockets of both ends live there.
-func KernelSlab() (int64, error) {
-	kib, err := procKiB("/proc/meminfo", "Slab:")
-	return kib * 1024, err
-}
-
 func procKiB(path, key string) (int64, error) {
 	body, err := os.ReadFile(path)
 	if err != nil {

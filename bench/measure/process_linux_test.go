@@ -24,9 +24,6 @@ func TestProcessFiguresOfThisProcess(t *testing.T) {
 	if err != nil || rss < 1<<20 || rss > 1<<34 {
 		t.Fatalf("resident memory %d, error %v; want something between 1 MiB and 16 GiB", rss, err)
 	}
-	if slab, err := KernelSlab(); err != nil || slab < 1<<20 {
-		t.Fatalf("slab %d, error %v; want more than 1 MiB", slab, err)
-	}
 	if _, err := ProcessCPU(-1); err == nil {
 		t.Fatal("a process that does not exist has CPU time")
 	}

@@ -17,6 +17,3 @@ func ProcessRSS(pid int) (int64, error) { return 0, errOnlyLinux }
 
 // ProcessPeakRSS is the peak resident memory of a process, in bytes.
 func ProcessPeakRSS(pid int) (int64, error) { return 0, errOnlyLinux }
-
-// KernelSlab is the kernel's slab memory of the whole machine, in bytes.
-func KernelSlab() (int64, error) { return 0, errOnlyLinux }
