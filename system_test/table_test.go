@@ -32,7 +32,8 @@ type fault struct {
 	inject func(s *site) (heal func())
 	// named lists what the status may call the fault of a node. It calls all faults of Cassandra board.FaultCassandra.
 	named []board.FaultKind
-	// notOn lists the machines that cannot have the fault. docs/contributing/fault-table.md says why.
+	// notOn lists the machines that cannot have the fault. Cassandra has no balancer, and none of placed's flags.
+	// An edge has no keyspace, cannot start before its owner, and has no store but its owner.
 	notOn []machine
 }
 

@@ -91,8 +91,7 @@ func (s *requestCounter) ConfirmedJournal(
 }
 
 // A cluster is idle for most of its life. Each new poll costs its host requests, and perhaps disk writes, for ever.
-// docs/contributing/idle-requests.md lists the polls. This node has no roster and no probes, which only Cassandra's
-// store has.
+// This node has no roster and no probes, which only Cassandra's store has.
 func TestIdleNodeMakesFewRequests(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		st := &requestCounter{Store: mem.NewShared(mem.NewData())}
