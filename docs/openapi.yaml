@@ -16,7 +16,7 @@ info:
     A "costly" request is charged to the budget of its address, and gets 429 rate once that is used up (bots.md).
     A change of a group, an erasure, and the changes by the staff accept the header Idempotency-Key: a repeat then gets the first result (http-api.md).
     Each node counts the rate limits by itself, except the limit of reports.
-    The routes of the desk and of operators see every change that any node has confirmed (cluster-reference.md).
+    The routes of the desk and of operators see every change that any node has confirmed.
 
     transport/openapi_test.go checks that this document and the server agree.
 servers:
