@@ -47,10 +47,11 @@ type rectFlag board.Rect
 
 // UnmarshalText reads "X,Y,WIDTH,HEIGHT".
 func (r *rectFlag) UnmarshalText(text []byte) error {
-	_, err := fmt.Sscanf(string(text)+"\n", "%d,%d,%d,%d\n", &r.X, &r.Y, &r.Width, &r.Height)
-	if err != nil || !board.Rect(*r).Valid() {
+	rect, ok := board.ParseRect(string(text))
+	if !ok || !rect.Valid() {
 		return fmt.Errorf("%q is no rectangle: write X,Y,WIDTH,HEIGHT, such as 0,0,400,300", text)
 	}
+	*r = rectFlag(rect)
 	return nil
 }
 

@@ -29,7 +29,7 @@ func (r Region) Key() string {
 	if size := r.Width; r.Height == size && r.X%size == 0 && r.Y%size == 0 {
 		return fmt.Sprintf("%d/%d/%d", size, r.X/size, r.Y/size)
 	}
-	return r.text()
+	return FormatRect(r.Rect)
 }
 
 // RegionOf returns the region that runs a block.
@@ -89,11 +89,11 @@ func (s *Settings) validateLayout(errs *errorList) {
 		overlaps := func(other Region) bool { return other.Overlaps(r.Rect) }
 		switch {
 		case !r.Valid() || r.wholeBlocks() != r.Rect:
-			errs.addf("the region %s does not consist of whole blocks", r.text())
+			errs.addf("the region %s does not consist of whole blocks", FormatRect(r.Rect))
 		case slices.ContainsFunc(s.Regions[:i], overlaps):
-			errs.addf("the region %s overlaps another", r.text())
+			errs.addf("the region %s overlaps another", FormatRect(r.Rect))
 		case len(r.Node) > NodeAddressBytesMax:
-			errs.addf("the address of the node of the region %s is too long", r.text())
+			errs.addf("the address of the node of the region %s is too long", FormatRect(r.Rect))
 		}
 	}
 }
@@ -119,6 +119,3 @@ func (r Rect) wholeBlocks() Rect {
 }
 
 func (r Rect) firstBlock() BlockID { return Point{r.X, r.Y}.Block() }
-
-// text returns the rectangle as operators type it: "x,y,width,height".
-func (r Rect) text() string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }

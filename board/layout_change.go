@@ -27,7 +27,8 @@ type RegionChange struct {
 // Apply checks neither the node nor ListedRegionsMax.
 func (c RegionChange) Apply(s Settings) (Settings, error) {
 	if !c.Area.Valid() || !c.Area.Overlaps(s.Bounds()) {
-		return s, fmt.Errorf("the area %s is not on the board, which has %dx%d tiles", c.Area.text(), s.Width, s.Height)
+		return s, fmt.Errorf("the area %s is not on the board, which has %dx%d tiles",
+			FormatRect(c.Area), s.Width, s.Height)
 	}
 	old := s.cutToBoard(s.RegionsIn(c.Area))
 	changed, err := c.applyTo(&s, old)
@@ -74,7 +75,8 @@ func splitRegions(old []Region) ([]Region, error) {
 	}
 	if len(parts) == len(old) {
 		return nil, fmt.Errorf("the region %s is a single block, which is the smallest region: "+
-			"a block stores its placements in one sequence, so only one node can run it. Move it instead", old[0].text())
+			"a block stores its placements in one sequence, so only one node can run it. Move it instead",
+			FormatRect(old[0].Rect))
 	}
 	return parts, nil
 }
@@ -95,7 +97,7 @@ func halves(start, length int) []span {
 func mergeRegions(s *Settings, old []Region) ([]Region, error) {
 	if len(old) == 1 {
 		return nil, fmt.Errorf("the area lies within the one region %s: choose an area that overlaps its neighbours",
-			old[0].text())
+			FormatRect(old[0].Rect))
 	}
 	merged := old[0]
 	for _, r := range old {
@@ -106,7 +108,7 @@ func mergeRegions(s *Settings, old []Region) ([]Region, error) {
 	}
 	if len(s.RegionsIn(merged.Rect)) > len(old) {
 		return nil, fmt.Errorf("those regions do not form a rectangle: split one first, or merge the area %s",
-			s.enclose(merged.Rect).text())
+			FormatRect(s.enclose(merged.Rect)))
 	}
 	return []Region{merged}, nil
 }

@@ -19,7 +19,7 @@ func gridOf(width, height, size int) Settings {
 func describeLayout(s *Settings) string {
 	var texts []string
 	for _, r := range s.RegionsIn(s.Bounds()) {
-		texts = append(texts, r.text()+r.Node)
+		texts = append(texts, FormatRect(r.Rect)+r.Node)
 	}
 	return strings.Join(texts, " ")
 }

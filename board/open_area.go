@@ -25,8 +25,8 @@ func (s *Settings) validateOpenArea(errs *errorList) {
 	switch r := s.OpenArea; {
 	case r == Rect{}:
 	case !r.Valid() || r.Union(s.Bounds()) != s.Bounds():
-		errs.addf("the open area %d,%d,%d,%d is empty, or does not fit on a board of %dx%d tiles: "+
-			"change the area and the size together, or choose another area", r.X, r.Y, r.Width, r.Height, s.Width, s.Height)
+		errs.addf("the open area %s is empty, or does not fit on a board of %dx%d tiles: "+
+			"change the area and the size together, or choose another area", FormatRect(r), s.Width, s.Height)
 	case len(s.Protected)+len(s.outsideOpenArea()) > ProtectedMax: // Public lists both
 		errs.addf("there are %d protected areas, but with this open area at most %d are allowed",
 			len(s.Protected), ProtectedMax-len(s.outsideOpenArea()))

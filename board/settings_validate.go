@@ -34,7 +34,8 @@ func (s *Settings) Validate() error {
 	}
 	for _, r := range s.Protected {
 		if !r.Valid() {
-			errs.addf("the protected area %d,%d,%d,%d is empty, or does not fit on the largest board (%d tiles a side)", r.X, r.Y, r.Width, r.Height, SideMax)
+			errs.addf("the protected area %s is empty, or does not fit on the largest board (%d tiles a side)",
+				FormatRect(r), SideMax)
 		}
 	}
 	if n := len(s.Announcement) - AnnouncementBytesMax; n > 0 {

@@ -31,7 +31,7 @@ type ExportQuery struct {
 func (a *Admin) Export(ctx context.Context, q ExportQuery, w io.Writer) (int64, error) {
 	query := url.Values{"format": {q.Format}, "from": {strconv.FormatInt(q.FromMs, 10)}, "to": {strconv.FormatInt(q.ToMs, 10)}}
 	if r := q.Rect; r != nil {
-		query.Set("rect", fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height))
+		query.Set("rect", board.FormatRect(*r))
 	}
 	if q.Scale != 0 {
 		query.Set("scale", strconv.Itoa(q.Scale))

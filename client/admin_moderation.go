@@ -12,7 +12,8 @@ import (
 
 // Painters returns who has painted in a rectangle since a time in Unix milliseconds; 0 means since the beginning.
 func (a *Admin) Painters(ctx context.Context, r board.Rect, sinceMs int64) (board.Painters, error) {
-	return adminCall[board.Painters](ctx, a, http.MethodGet, fmt.Sprintf("/admin/v1/painters?rect=%d,%d,%d,%d&since=%d", r.X, r.Y, r.Width, r.Height, sinceMs), nil)
+	path := fmt.Sprintf("/admin/v1/painters?rect=%s&since=%d", board.FormatRect(r), sinceMs)
+	return adminCall[board.Painters](ctx, a, http.MethodGet, path, nil)
 }
 
 // Reports returns players' open reports and then the latest handled ones, each newest first.

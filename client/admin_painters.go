@@ -11,7 +11,7 @@ import (
 
 // FindPainters is like Painters, with all the filters of a query, and with paging.
 func (a *Admin) FindPainters(ctx context.Context, q board.PaintersQuery) (board.Painters, error) {
-	values := url.Values{"rect": {fmt.Sprintf("%d,%d,%d,%d", q.Rect.X, q.Rect.Y, q.Rect.Width, q.Rect.Height)}}
+	values := url.Values{"rect": {board.FormatRect(q.Rect)}}
 	if q.Colour != nil {
 		values.Set("colour", fmt.Sprint(*q.Colour))
 	}

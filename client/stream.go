@@ -126,8 +126,8 @@ func (s *eventStream) path() string {
 	if s.After != "" {
 		query.Set("after", s.After)
 	}
-	if r := s.Rect; r != (board.Rect{}) {
-		query.Set("rect", fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height))
+	if s.Rect != (board.Rect{}) {
+		query.Set("rect", board.FormatRect(s.Rect))
 	}
 	if s.User != "" {
 		query.Set("user", s.User)

@@ -6,7 +6,6 @@ import (
 	"image"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/transport/problem"
@@ -61,8 +60,7 @@ func ParsePublicView(rect, shrink string) (View, error) {
 	}
 	r := v.Rect
 	onGrid := r.X%RectStep == 0 && r.Y%RectStep == 0 && r.Width%RectStep == 0 && r.Height%RectStep == 0
-	canonical := fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height)
-	if !onGrid || rect != canonical {
+	if !onGrid || rect != board.FormatRect(r) {
 		const format = "send rect as X,Y,WIDTH,HEIGHT in multiples of %d, such as 0,500,1000,1000"
 		return v, problem.New(problem.BadRequest, fmt.Sprintf(format, RectStep))
 	}
@@ -71,20 +69,8 @@ func ParsePublicView(rect, shrink string) (View, error) {
 
 // ParseRect reads "X,Y,WIDTH,HEIGHT". It refuses a rectangle that no board can contain.
 func ParseRect(text string) (rect board.Rect, ok bool) {
-	parts := strings.Split(text, ",")
-	var n [4]int
-	if len(parts) != len(n) {
-		return board.Rect{}, false
-	}
-	for i, part := range parts {
-		v, err := strconv.Atoi(part)
-		if err != nil {
-			return board.Rect{}, false
-		}
-		n[i] = v
-	}
-	rect = board.Rect{X: n[0], Y: n[1], Width: n[2], Height: n[3]}
-	return rect, rect.Valid()
+	rect, ok = board.ParseRect(text)
+	return rect, ok && rect.Valid()
 }
 
 // Within cuts the view to the bounds. Unless its shrink is set, it chooses the smallest one that PixelsMax allows.

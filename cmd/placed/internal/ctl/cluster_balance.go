@@ -51,7 +51,7 @@ func printBalancePlan(w *tabwriter.Writer, plan *board.BalancePlan) {
 	}
 	fmt.Fprintln(w)
 	for _, c := range plan.Changes {
-		fmt.Fprintf(w, "%s %s%s\n", c.Action, formatRect(c.Area), either(c.Node == "", "", " to "+c.Node))
+		fmt.Fprintf(w, "%s %s%s\n", c.Action, board.FormatRect(c.Area), either(c.Node == "", "", " to "+c.Node))
 	}
 	for _, n := range plan.Nodes {
 		if n.Surplus() > 0 {

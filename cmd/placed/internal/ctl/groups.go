@@ -100,7 +100,7 @@ func printGroup(w *tabwriter.Writer, g board.GroupDetails) {
 		fmt.Fprintln(w, "\nTEMPLATE\tTITLE\tAREA\tPICTURE BY\tTITLE BY")
 	}
 	for i, t := range g.Templates {
-		fmt.Fprintf(w, "%s\t%s\t%d,%d,%d,%d\t%s\t%s\n", t.ID, t.Title, t.X, t.Y, t.Width, t.Height,
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", t.ID, t.Title, board.FormatRect(t.Rect),
 			cmp.Or(g.Authors[i].Picture, "-"), cmp.Or(g.Authors[i].Title, "-"))
 	}
 }

@@ -77,7 +77,8 @@ func printStartedJob(w *tabwriter.Writer, j board.Job) {
 func printJobs(w *tabwriter.Writer, jobs []board.Job) {
 	fmt.Fprintln(w, "ID\tKIND\tRECT\tREVERTS\tRECORDED\tPLACED\tDONE\tAT\tBY\tWHY")
 	for _, j := range jobs {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, formatRect(j.Rect), jobScope(j), j.Charged, j.Placed, j.Done, terminal.FormatTime(j.AtMs), j.By, j.Why)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%d\t%v\t%s\t%s\t%s\n", j.ID, j.Kind, board.FormatRect(j.Rect),
+			jobScope(j), j.Charged, j.Placed, j.Done, terminal.FormatTime(j.AtMs), j.By, j.Why)
 	}
 }
 

@@ -36,7 +36,7 @@ func (regionList) Run(ctx context.Context, root *Command, s *terminal.Streams) e
 func printRegions(w *tabwriter.Writer, regions []board.RegionReport) {
 	fmt.Fprintf(w, "region\ttiles\towner\tplacements\tper second\twait\tturned away per second\n")
 	for _, r := range regions {
-		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, formatRect(r.Rect), ownerText(&r),
+		fmt.Fprintf(w, "%d,%d\t%s\t%s\t%d\t%.1f\t%.1f ms\t%.1f\n", r.Col, r.Row, board.FormatRect(r.Rect), ownerText(&r),
 			r.Placements, r.PerSecond, r.WaitMs, r.RefusedPerSecond)
 	}
 }

@@ -93,5 +93,5 @@ func overlapping(regions []board.RegionReport, area board.Rect) (found []board.R
 
 // formatRegion describes a region that the settings list.
 func formatRegion(r board.Region) string {
-	return formatRect(r.Rect) + " on " + cmp.Or(r.Node, "any node")
+	return board.FormatRect(r.Rect) + " on " + cmp.Or(r.Node, "any node")
 }

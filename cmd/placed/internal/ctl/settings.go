@@ -106,15 +106,14 @@ func printPalette(w *tabwriter.Writer, palette []board.PaletteEntry) {
 func formatRects(list []board.Rect) string {
 	var out []string
 	for _, r := range list {
-		out = append(out, formatRect(r))
+		out = append(out, board.FormatRect(r))
 	}
 	return strings.Join(out, " ")
 }
 
-// formatRect formats a rectangle as "x,y,width,height".
-func formatRect(r board.Rect) string { return fmt.Sprintf("%d,%d,%d,%d", r.X, r.Y, r.Width, r.Height) }
-
-func formatOpenArea(r board.Rect) string { return either(r == board.Rect{}, "all", formatRect(r)) }
+func formatOpenArea(r board.Rect) string {
+	return either(r == board.Rect{}, "all", board.FormatRect(r))
+}
 
 type settingsHistory struct{}
 
@@ -214,9 +213,11 @@ func changeAreas(areas, added, removed []board.Rect) ([]board.Rect, error) {
 	for _, r := range removed {
 		if !slices.Contains(next, r) {
 			if len(areas) == 0 {
-				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas", formatRect(r))
+				return nil, fmt.Errorf("the area %s is not protected: the board has no protected areas",
+					board.FormatRect(r))
 			}
-			return nil, fmt.Errorf("the area %s is not protected. The protected areas are: %s", formatRect(r), formatRects(areas))
+			return nil, fmt.Errorf("the area %s is not protected. The protected areas are: %s",
+				board.FormatRect(r), formatRects(areas))
 		}
 		next = slices.DeleteFunc(next, func(other board.Rect) bool { return other == r })
 	}

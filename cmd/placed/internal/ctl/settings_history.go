@@ -60,7 +60,7 @@ func settingsChanges(old, next *board.Settings) []string {
 		add("%s", either(next.Frozen, "frozen", "no longer frozen"))
 	}
 	out = append(out, paletteChanges(old.Palette, next.Palette)...)
-	out = append(out, listChanges("protected", old.Protected, next.Protected, formatRect)...)
+	out = append(out, listChanges("protected", old.Protected, next.Protected, board.FormatRect)...)
 	if old.Announcement != next.Announcement || old.AnnouncementUntilMs != next.AnnouncementUntilMs {
 		until := ""
 		if next.AnnouncementUntilMs != 0 {

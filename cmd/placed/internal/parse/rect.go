@@ -2,17 +2,17 @@ package parse
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/textfile"
 )
 
-// Rect reads "x,y,width,height".
+// Rect reads "x,y,width,height" as people type it: also in full-width characters, and with spaces after the commas.
 func Rect(text string) (board.Rect, error) {
-	var r board.Rect
-	var rest string
-	n, _ := fmt.Sscanf(textfile.Narrow(text)+" ", "%d,%d,%d,%d%s", &r.X, &r.Y, &r.Width, &r.Height, &rest)
-	if n != 4 || r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 {
+	singleSpaced := strings.Join(strings.Fields(textfile.Narrow(text)), " ")
+	r, ok := board.ParseRect(strings.ReplaceAll(singleSpaced, ", ", ","))
+	if !ok || r.Width < 1 || r.Height < 1 || r.X < 0 || r.Y < 0 {
 		return r, fmt.Errorf("%q is not an area: write it as X,Y,WIDTH,HEIGHT in tiles, like 10,20,100,50", text)
 	}
 	return r, nil
