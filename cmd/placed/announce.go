@@ -89,17 +89,14 @@ func (c *serveCommand) announce(s *terminal.Streams, n *node.Node) {
 
 // boardHosts returns the hosts under which people reach a listener on address.
 func boardHosts(address netip.Addr) []string {
-	switch {
-	case address.IsUnspecified():
-		hosts := []string{"localhost"}
-		for _, other := range lan.Addresses(address) {
-			hosts = append(hosts, other.IP.String())
-		}
-		return hosts
-	case address == netip.AddrFrom4([4]byte{127, 0, 0, 1}), address == netip.IPv6Loopback():
-		return []string{"localhost"}
+	if !address.IsUnspecified() {
+		return []string{lan.Host(address)}
 	}
-	return []string{address.String()}
+	hosts := []string{"localhost"}
+	for _, other := range lan.Addresses(address) {
+		hosts = append(hosts, other.IP.String())
+	}
+	return hosts
 }
 
 // announceAdmin prints the address of the operators' listener, and a command that reaches it.

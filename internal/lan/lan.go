@@ -35,6 +35,15 @@ func Addresses(listener netip.Addr) []Address {
 	return rank(all)
 }
 
+// Host returns the host of a link to an address: "localhost" if that name stands for the address, and otherwise the
+// address itself. Other loopback addresses, such as 127.0.0.2, are not localhost.
+func Host(ip netip.Addr) string {
+	if ip == netip.AddrFrom4([4]byte{127, 0, 0, 1}) || ip == netip.IPv6Loopback() {
+		return "localhost"
+	}
+	return ip.String()
+}
+
 // candidate is an address with what the system knows about it.
 type candidate struct {
 	ip           netip.Addr

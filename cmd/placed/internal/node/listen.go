@@ -81,11 +81,16 @@ func (n *Node) PageURL() string {
 		return public
 	}
 	own, _ := netip.ParseAddrPort(n.server.Addr().String())
-	host := "localhost"
-	if others := lan.Addresses(own.Addr()); !own.Addr().IsLoopback() && len(others) > 0 {
-		host = others[0].IP.String()
+	return n.Scheme() + net.JoinHostPort(pageHost(own.Addr()), fmt.Sprint(own.Port())) + n.serverConfig.BasePath
+}
+
+// pageHost returns the best host for a link to a listener.
+func pageHost(listener netip.Addr) string {
+	addresses := lan.Addresses(listener)
+	if len(addresses) == 0 { // the machine has no network
+		return "localhost"
 	}
-	return n.Scheme() + net.JoinHostPort(host, fmt.Sprint(own.Port())) + n.serverConfig.BasePath
+	return lan.Host(addresses[0].IP)
 }
 
 // explainListen adds the flag to change to an error from opening the listeners.
