@@ -21,6 +21,9 @@ const (
 	WriteWarnedFor = 3 * time.Minute
 	// UnusableWarnedFor is how long the status mentions a file that the node had to replace.
 	UnusableWarnedFor = time.Hour
+	// unusableLoggedMax is how many unusable files the log names while that warning lasts. A power cut may damage
+	// thousands at once.
+	unusableLoggedMax = 10
 )
 
 // Warnings holds the newest failures of one kind of file. It is safe for concurrent use.
@@ -28,9 +31,10 @@ type Warnings struct {
 	log    *slog.Logger
 	outage string
 
-	mu       sync.Mutex // guards the fields below
-	write    warning    // zero unless the last write has failed
-	unusable warning
+	mu            sync.Mutex // guards the fields below
+	write         warning    // zero unless the last write has failed
+	unusable      warning
+	unusableFiles int // since that warning began
 }
 
 type warning struct {
@@ -77,9 +81,15 @@ func (w *Warnings) WriteFailedWithin(d time.Duration) bool {
 func (w *Warnings) NoteUnusable(path string, reason error) {
 	text := fmt.Sprintf("the node could not use %s: %v. It makes the file again, and no data is lost. "+
 		"If this recurs, check the disk and --data-dir", path, fileerr.Explain(reason))
-	w.log.Warn(text)
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if !w.unusable.isWithin(UnusableWarnedFor) {
+		w.unusableFiles = 0
+	}
+	w.unusableFiles++
+	if w.unusableFiles <= unusableLoggedMax {
+		w.log.Warn(text)
+	}
 	w.unusable = warning{text: text, at: time.Now()}
 }
 
