@@ -54,6 +54,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Meter:    s.meter,
 		Epoch:    deps.Board.Epoch,
 		Settings: deps.Board.Settings,
+		Log:      s.log,
 		Memory:   cfg.Memory,
 		Timeout:  cfg.QueryTimeout,
 	})

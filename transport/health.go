@@ -93,6 +93,7 @@ func (s *Server) Warnings() []string {
 	}
 	add(s.deps.Groups.Warnings()...)
 	add(s.deps.Workers.Warnings()...)
+	add(s.past.Warnings()...)
 	add(s.auth.Captcha.Warning())
 	if s.deps.Warnings != nil {
 		add(s.deps.Warnings()...)

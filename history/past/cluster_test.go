@@ -45,7 +45,7 @@ func startClusterNode(t *testing.T, blocks int) *clusterNode {
 		n.settingsReads.Add(1)
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
-	n.Past = New(n.cache.View(st), history.NewRuleCache(st), settings, "", 1)
+	n.Past = New(n.cache.View(st), history.NewRuleCache(st), settings, "", 1, noLog)
 	return n
 }
 

@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
+	"log/slog"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 
 	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/safefile"
 )
 
@@ -23,6 +25,11 @@ const (
 	boardsFreeMin = 1 << 30
 )
 
+var (
+	errDamaged    = errors.New("the file is damaged or outdated")
+	errNotWritten = errors.New("a file was not written")
+)
+
 // files keeps the blocks' clips and index files in the node's cache folder. Each block has a folder there.
 // A file begins with a checksum. The files are derived from the store, so one that is missing, damaged or
 // out of date only costs time. That is why writes are not synced.
@@ -31,7 +38,7 @@ type files struct {
 	dir   string // empty if the node keeps no files
 	epoch uint64
 
-	failure atomic.Pointer[error] // about the last file that was damaged or could not be written. See takeFailure
+	warnings *filewarn.Warnings
 }
 
 // fileID identifies a file.
@@ -48,8 +55,9 @@ func (b *block) clipFile(n int, s segment) fileID {
 
 // newFiles returns the files of the board with an epoch.
 // It deletes those of other formats, and those of boards that a reset, a restore or an import has replaced.
-func newFiles(st history.Store, cacheDir string, epoch uint64) *files {
-	f := &files{store: st, epoch: epoch}
+func newFiles(st history.Store, cacheDir string, epoch uint64, log *slog.Logger) *files {
+	warnings := filewarn.New(log, "cannot save the files from which past boards are drawn, so they load slowly")
+	f := &files{store: st, epoch: epoch, warnings: warnings}
 	if cacheDir == "" {
 		return f
 	}
@@ -81,6 +89,9 @@ func (p *Past) HasSpace(ctx context.Context) bool {
 	return !health.LowSpace && (unknown || health.FreeBytes >= boardsFreeMin)
 }
 
+// Warnings returns sentences for the status about files that were damaged or could not be written.
+func (p *Past) Warnings() []string { return p.files.warnings.Current() }
+
 func (f *files) path(file fileID) string { return filepath.Join(f.dir, file.name) }
 
 // checksum covers a file's identity as well as its content. So it also reveals a file of another board or segment.
@@ -106,18 +117,10 @@ func (f *files) read(file fileID) (content []byte, ok bool) {
 		return nil, false
 	}
 	if len(stored) < crc32.Size || !bytes.Equal(stored[:crc32.Size], f.checksum(file, stored[crc32.Size:])) {
-		f.failure.Store(new(fmt.Errorf("read %s: the file is damaged or outdated", f.path(file))))
+		f.warnings.NoteUnusable(f.path(file), errDamaged)
 		return nil, false
 	}
 	return stored[crc32.Size:], true
-}
-
-// takeFailure returns an error if a file was damaged or could not be written since the last call.
-func (f *files) takeFailure() error {
-	if failure := f.failure.Swap(nil); failure != nil {
-		return *failure
-	}
-	return nil
 }
 
 // writable reports whether the node keeps files, and the disk is not short of space for placements.
@@ -125,7 +128,7 @@ func (f *files) writable(ctx context.Context) bool {
 	return f.dir != "" && !f.store.Health(ctx).LowSpace
 }
 
-// write replaces a file. It does nothing unless files are writable.
+// write replaces a file. It does nothing unless files are writable. An error wraps errNotWritten.
 func (f *files) write(ctx context.Context, file fileID, content []byte) error {
 	if !f.writable(ctx) {
 		return nil
@@ -137,8 +140,9 @@ func (f *files) write(ctx context.Context, file fileID, content []byte) error {
 		stored := append(f.checksum(file, content), content...)
 		err = safefile.Replace(path, stored, safefile.Options{Temp: unfinished, ReuseTemp: true, Disposable: true})
 	}
+	f.warnings.NoteWrite(err)
 	if err != nil {
-		f.failure.Store(&err)
+		return fmt.Errorf("%w: %w", errNotWritten, err)
 	}
-	return err
+	return nil
 }

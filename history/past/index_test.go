@@ -25,7 +25,7 @@ func TestIndexFilesAreSavedGradually(t *testing.T) {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
-	p := New(st, history.NewRuleCache(st), settings, cacheDir, 1)
+	p := New(st, history.NewRuleCache(st), settings, cacheDir, 1, noLog)
 	p.step = savesPerTail // each placement makes an index file outdated
 	must(publicAt(t.Context(), p, e.NowMs))
 	if got := len(filesIn(cacheDir)); got != indexSavesMax {
@@ -39,8 +39,8 @@ func TestIndexFilesAreSavedGradually(t *testing.T) {
 	}
 }
 
-// The node makes a bad file again, so only the worker's error tells the operator of a failing disk.
-func TestWorkerReportsBadFiles(t *testing.T) {
+// The node makes a bad file again, so only a warning tells the operator of a failing disk.
+func TestBadFilesAreReported(t *testing.T) {
 	st, cacheDir := mem.New(), t.TempDir()
 	e := historytest.NewEvent(t, st)
 	for i := range 2*savesPerTail + 1 {
@@ -49,31 +49,34 @@ func TestWorkerReportsBadFiles(t *testing.T) {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: board.DefaultSettings()}}, nil
 	}
-	startAndWork := func() error {
-		p := New(st, history.NewRuleCache(st), settings, cacheDir, 1)
+	startAndWork := func() (warnings string) {
+		p := New(st, history.NewRuleCache(st), settings, cacheDir, 1, noLog)
 		p.step = savesPerTail
 		must(publicAt(t.Context(), p, e.NowMs-savesPerTail))
-		return p.Worker(func() bool { return true }).Round(t.Context())
+		if err := p.Worker(func() bool { return true }).Round(t.Context()); err != nil {
+			t.Errorf("the worker fails: %v", err)
+		}
+		return strings.Join(p.Warnings(), "\n")
 	}
-	if err := errors.Join(startAndWork(), startAndWork()); err != nil {
-		t.Fatalf("without files, and then with intact ones: %v", err)
+	if got := startAndWork() + startAndWork(); got != "" {
+		t.Fatalf("without files, and then with intact ones: %s", got)
 	}
-	folder := filepath.Join(newFiles(st, cacheDir, 1).dir, "0")
+	folder := filepath.Join(newFiles(st, cacheDir, 1, noLog).dir, "0")
 	for _, name := range []string{"index", "clip-1"} {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte("garbage"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := startAndWork(); err == nil || !strings.Contains(err.Error(), name+": the file is damaged") {
-			t.Errorf("with a damaged %s: %v", name, err)
+		if got := startAndWork(); !strings.Contains(got, name+": the file is damaged") {
+			t.Errorf("with a damaged %s: %q", name, got)
 		}
-		if err := startAndWork(); err != nil {
-			t.Errorf("after %s was made again: %v", name, err)
+		if got := startAndWork(); got != "" {
+			t.Errorf("after %s was made again: %s", name, got)
 		}
 	}
 	if err := errors.Join(os.RemoveAll(folder), os.WriteFile(folder, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if startAndWork() == nil {
-		t.Error("the worker does not report a folder that cannot be made")
+	if got := startAndWork(); !strings.Contains(got, "cannot save") {
+		t.Errorf("with a folder that cannot be made: %q", got)
 	}
 }

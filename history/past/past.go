@@ -3,6 +3,7 @@ package past
 import (
 	"context"
 	"iter"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,7 +49,10 @@ type Past struct {
 
 // New returns the past of the board in a store. It writes only checkpoints there.
 // cacheDir is the node's cache folder, or empty to keep no files. epoch is that of the board.
-func New(st history.Store, rules *history.RuleCache, settings SettingsHistory, cacheDir string, epoch uint64) *Past {
+func New(
+	st history.Store, rules *history.RuleCache, settings SettingsHistory,
+	cacheDir string, epoch uint64, log *slog.Logger,
+) *Past {
 	p := &Past{
 		store:    st,
 		seen:     st,
@@ -57,7 +61,7 @@ func New(st history.Store, rules *history.RuleCache, settings SettingsHistory, c
 		step:     checkpointStep,
 		readers:  localReaders,
 		rules:    rules,
-		files:    newFiles(st, cacheDir, epoch),
+		files:    newFiles(st, cacheDir, epoch, log),
 		blocks:   map[board.BlockID]*block{},
 	}
 	if st.Capabilities().Shared {

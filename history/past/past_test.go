@@ -19,6 +19,8 @@ import (
 	"github.com/placed-board/placed/store/storetest"
 )
 
+var noLog = slog.New(slog.DiscardHandler)
+
 // newTestPast returns the Past of a 200x200 board that shrinks to 150x150 at 20,000 ms. Its clock is fixed at nowMs.
 func newTestPast(st history.Store, nowMs int64) *Past {
 	first := board.SettingsRecord{Settings: board.DefaultSettings(), AtMs: 500}
@@ -27,7 +29,7 @@ func newTestPast(st history.Store, nowMs int64) *Past {
 	second.Width, second.Height, second.AtMs = 150, 150, 20_000
 	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{first, second}, nil
-	}, "", 0)
+	}, "", 0, noLog)
 	p.now = func() time.Time { return time.UnixMilli(nowMs) }
 	return p
 }
@@ -150,7 +152,7 @@ func pastWithStep(st history.Store, step int) *Past {
 
 func pastWithFiles(st history.Store, step int, cacheDir string) *Past {
 	p := pastWithStep(st, step)
-	p.files = newFiles(st, cacheDir, 1)
+	p.files = newFiles(st, cacheDir, 1, noLog)
 	return p
 }
 
@@ -199,7 +201,7 @@ func TestPastOfALargeBoard(t *testing.T) {
 	storetest.CommitPlacements(t, st, historytest.RandomPlacements(10))
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
-	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0)
+	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0, noLog)
 	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.blocks) != 0 {
 		t.Errorf("%d blocks were read for an empty area, %v", len(p.blocks), err)
 	}
@@ -255,7 +257,7 @@ func TestWriteCheckpointsCoversEveryBlock(t *testing.T) {
 		}
 	}
 	files := filesIn(cacheDir)
-	newFiles(st, cacheDir, meta.Epoch+1)
+	newFiles(st, cacheDir, meta.Epoch+1, noLog)
 	if left := filesIn(cacheDir); len(files) != 8 || len(left) != 0 {
 		t.Errorf("got %v, and %v after a restore; want a clip and an index for each block, and then nothing", files, left)
 	}
@@ -287,7 +289,7 @@ func TestBoardsStopLongBeforeTheDiskIsFull(t *testing.T) {
 	for health, want := range map[*store.Health]bool{
 		{}: true, {FreeBytes: boardsFreeMin}: true, {FreeBytes: boardsFreeMin - 1}: false, {LowSpace: true}: false,
 	} {
-		if got := New(storeWithHealth{mem.New(), *health}, nil, nil, t.TempDir(), 1).HasSpace(t.Context()); got != want {
+		if got := New(storeWithHealth{mem.New(), *health}, nil, nil, t.TempDir(), 1, noLog).HasSpace(t.Context()); got != want {
 			t.Errorf("%+v: got %v", health, got)
 		}
 	}

@@ -2,7 +2,9 @@ package past
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"runtime"
 	"slices"
@@ -29,13 +31,11 @@ const (
 //
 // In a cluster, the node that runs the jobs writes the checkpoints soon after they are due.
 // The others catch up less often, so that they find those checkpoints written. Each node warms up as soon as it starts.
-//
-// A round also fails after a file was damaged or could not be written, so that the operator gets a warning.
 func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 	var caughtUpAt time.Time
 	round := func(ctx context.Context) error {
 		if !runsJobs() && p.now().Sub(caughtUpAt) < otherNodesInterval {
-			return p.files.takeFailure()
+			return nil
 		}
 		if p.follows && caughtUpAt.IsZero() {
 			if err := p.warmUp(ctx); err != nil {
@@ -46,7 +46,7 @@ func (p *Past) Worker(runsJobs func() bool) worker.Worker {
 			return err
 		}
 		caughtUpAt = p.now()
-		return p.files.takeFailure()
+		return nil
 	}
 	w := worker.Worker{
 		Name:   "checkpoints",
@@ -120,6 +120,9 @@ func (p *Past) prepareClips(ctx context.Context) error {
 		clipBegan := time.Now()
 		found, err := blocks[0].writeMissingClip(ctx)
 		worker.Pause(ctx, clipBegan)
+		if errors.Is(err, errNotWritten) {
+			return nil // Warnings reports the failure, and the next round tries again
+		}
 		if err != nil {
 			return fmt.Errorf("history: prepare past boards: %w", err)
 		}
@@ -163,7 +166,7 @@ func WriteCheckpoints(ctx context.Context, st store.Store, cacheDir string) erro
 		return err
 	}
 	var noSettings SettingsHistory // checkpoints do not depend on the settings
-	p := New(st, history.NewRuleCache(st), noSettings, cacheDir, meta.Epoch)
+	p := New(st, history.NewRuleCache(st), noSettings, cacheDir, meta.Epoch, slog.New(slog.DiscardHandler))
 	readers := max(p.readers, runtime.GOMAXPROCS(0))
 	return worker.InParallel(readers, len(ids), func(i int) error { return p.newBlock(ids[i]).writeAll(ctx) })
 }

@@ -10,6 +10,7 @@ package past
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 	"time"
 
@@ -59,6 +60,7 @@ type Deps struct {
 	Meter    *limit.Meter
 	Epoch    func() uint64
 	Settings func() board.SettingsRecord
+	Log      *slog.Logger
 
 	Memory  memlimit.Limit // sizes the caches. While memory is short, new past boards and heat maps get "busy"
 	Timeout time.Duration  // how long a request waits for its answer
@@ -103,7 +105,7 @@ func New(deps Deps) *API {
 	bytesMax := int(deps.Memory.ResponseCacheBytes())
 	return &API{
 		deps:   deps,
-		stored: pastboard.New(deps.Source, deps.Source, deps.Epoch),
+		stored: pastboard.New(deps.Source, deps.Source, deps.Epoch, deps.Log),
 		boards: slowcache.New[boardKey](slowcache.Config{
 			QueueMax: queueMax,
 			BytesMax: bytesMax,
@@ -123,6 +125,9 @@ func New(deps Deps) *API {
 		}),
 	}
 }
+
+// Warnings returns sentences for the status about the files of the stored boards.
+func (a *API) Warnings() []string { return a.stored.Warnings() }
 
 // Worker returns the work of updating the stored boards after a job.
 // While busy reports true, it deletes outdated boards instead of drawing them again.

@@ -19,6 +19,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -27,6 +28,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/transport/internal/picture"
 )
 
@@ -110,6 +112,7 @@ type Cache struct {
 	source   Source
 	folder   Folder
 	epoch    func() uint64
+	warnings *filewarn.Warnings
 	bytesMax int64
 	filesMax int
 
@@ -120,18 +123,17 @@ type Cache struct {
 	drawCalls atomic.Int32  // calls of Draw that run or wait
 	openFiles chan struct{} // has an element for each body that is being served
 
-	mu         sync.Mutex // guards the fields below
-	entries    map[Key]entry
-	writeError error // of the last write
-	readError  error // says which file was damaged, until the worker reports it
+	mu      sync.Mutex // guards entries
+	entries map[Key]entry
 }
 
 // New returns a cache with the files that are in the folder already.
-func New(source Source, folder Folder, epoch func() uint64) *Cache {
+func New(source Source, folder Folder, epoch func() uint64, log *slog.Logger) *Cache {
 	return &Cache{
 		source:       source,
 		folder:       folder,
 		epoch:        epoch,
+		warnings:     filewarn.New(log, "cannot save past boards, so they load slowly"),
 		bytesMax:     bytesMax,
 		filesMax:     filesMax,
 		caughtUpRule: unchecked,
@@ -139,6 +141,9 @@ func New(source Source, folder Folder, epoch func() uint64) *Cache {
 		entries:      listFiles(folder.BoardsDir()),
 	}
 }
+
+// Warnings returns sentences for the status about files that were damaged or could not be written.
+func (c *Cache) Warnings() []string { return c.warnings.Current() }
 
 // Find describes a stored board, and marks it as used. It does no I/O.
 // ok is false unless the board is settled, and current for this version of the rule.
@@ -209,9 +214,7 @@ func (c *Cache) store(ctx context.Context, key Key, d *drawing, info Info, rule 
 		_ = os.Remove(c.path(key, old.Info)) // if this fails, the worker deletes it later
 	}
 	err := writeFile(c.path(key, info), d)
-	c.mu.Lock()
-	c.writeError = err
-	c.mu.Unlock()
+	c.warnings.NoteWrite(err)
 	if err != nil {
 		c.delete(key)
 		return

@@ -6,10 +6,12 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,6 +20,7 @@ import (
 	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/history/historytest"
 	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/internal/picture"
@@ -48,8 +51,9 @@ func (n *node) restart() {
 	settings := func(context.Context) ([]board.SettingsRecord, error) {
 		return []board.SettingsRecord{{Settings: n.settings}}, nil
 	}
-	n.Past = past.New(n.Event.Store, history.NewRuleCache(n.Event.Store), settings, "", 1)
-	n.cache = New(n, n, func() uint64 { return 1 })
+	log := slog.New(slog.DiscardHandler)
+	n.Past = past.New(n.Event.Store, history.NewRuleCache(n.Event.Store), settings, "", 1, log)
+	n.cache = New(n, n, func() uint64 { return 1 }, log)
 }
 
 func (n *node) BoardsDir() string             { return n.dir }
@@ -207,8 +211,13 @@ func TestDamagedFilesAreReplaced(t *testing.T) {
 				n.get(key)
 				n.get(key)
 				n.wantDrawn("with a damaged file", paintedBlocks)
-				if first, second := n.sweep(), n.sweep(); !errors.Is(first, errDamaged) || second != nil {
-					t.Errorf("the worker got %v and then %v, want it to report the damage once", first, second)
+				if got := n.cache.Warnings(); len(got) != 1 || !strings.Contains(got[0], path+": the file is damaged") {
+					t.Errorf("got the warnings %q, want one about the damage", got)
+				}
+				time.Sleep(filewarn.UnusableWarnedFor)
+				n.get(key)
+				if got := n.cache.Warnings(); got != nil {
+					t.Errorf("long after the file was replaced: %q", got)
 				}
 			}
 		}
@@ -304,13 +313,13 @@ func TestFullDisk(t *testing.T) {
 		n.lowSpace = false
 		historytest.Must(0, errors.Join(os.Remove(n.dir), os.WriteFile(n.dir, nil, 0o600))) // no file can be written there
 		n.get(key)
-		if err := n.sweep(); err == nil {
-			t.Error("the worker does not report that the disk refuses files")
+		if got := n.cache.Warnings(); len(got) != 1 || !strings.HasPrefix(got[0], "cannot save past boards") {
+			t.Errorf("when the disk refuses files: %q", got)
 		}
 		historytest.Must(0, os.Remove(n.dir))
 		n.get(key)
-		if err := n.sweep(); err != nil || len(n.files()) != 1 {
-			t.Errorf("when the disk works again: %v, %v", n.files(), err)
+		if err := n.sweep(); err != nil || len(n.files()) != 1 || n.cache.Warnings() != nil {
+			t.Errorf("when the disk works again: %v, %v, %q", n.files(), err, n.cache.Warnings())
 		}
 	})
 }

@@ -123,9 +123,7 @@ func (c *Cache) load(r *request) *drawing {
 	path := c.path(r.Key, e.Info)
 	d, err := readFile(path)
 	if errors.Is(err, errDamaged) {
-		c.mu.Lock()
-		c.readError = fmt.Errorf("read %s: %w", path, err)
-		c.mu.Unlock()
+		c.warnings.NoteUnusable(path, err)
 	}
 	if err != nil || d.settingsHash != r.settingsHash() {
 		return &drawing{}

@@ -21,7 +21,7 @@ const fileFormat = 1
 // nameFormat has a board's time, rectangle, shrink, hash and format.
 const nameFormat = "%d-%d,%d,%d,%d-%d-%x.%s"
 
-var errDamaged = errors.New("pastboard: the file is damaged")
+var errDamaged = errors.New("the file is damaged")
 
 type storedBlock struct {
 	ID    board.BlockID

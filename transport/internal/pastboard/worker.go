@@ -2,7 +2,6 @@ package pastboard
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -30,11 +29,10 @@ const (
 
 // Worker returns the work of updating or deleting the boards that jobs have changed.
 // While busy reports true, it deletes outdated boards instead of drawing them.
-// It also fails after a file was damaged or could not be written, so that the operator gets a warning.
 func (c *Cache) Worker(busy func() bool) worker.Worker {
 	return worker.Worker{
 		Name:   "past-boards",
-		Outage: "past boards are not stored or not updated, so they load slowly",
+		Outage: "past boards are not updated, so they load slowly",
 		Delay:  sweepEvery,
 		Every:  sweepEvery,
 		Round:  func(ctx context.Context) error { return c.sweep(ctx, busy) },
@@ -46,8 +44,6 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 	c.deleteUnwanted(ctx)
 	c.mu.Lock()
 	entries := maps.Clone(c.entries)
-	fileError := errors.Join(c.writeError, c.readError)
-	c.writeError, c.readError = nil, nil
 	c.mu.Unlock()
 	var waited time.Duration
 	for key := range entries {
@@ -55,10 +51,10 @@ func (c *Cache) sweep(ctx context.Context, busy func() bool) error {
 			waited += giveWayStep
 		}
 		if err := c.refresh(ctx, key, busy()); err != nil {
-			return errors.Join(fileError, err)
+			return err
 		}
 	}
-	return fileError
+	return nil
 }
 
 // deleteUnwanted deletes the files without an entry. It deletes the others too while disk space is short.
