@@ -4,7 +4,6 @@ package ws
 // passes valid ones to Sessions. Its subscriber in package actors sends frames and answers through conn.
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -29,7 +28,7 @@ type session struct {
 	conn
 	server          *Server
 	ws              *websocket.Conn
-	br              *bufio.Reader // gorilla's
+	reader          sharedReader
 	id              wire.SessionID
 	user            User
 	groups          *groupsConn // nil unless the client has asked for wire.Groups
@@ -47,12 +46,8 @@ type session struct {
 	flood      limit.Bucket // floodFactor times that
 }
 
-// Buffer sizes for the handshake. gorilla reuses our reader only if that is larger than 256 bytes.
-// Afterwards, attach shrinks it to the size of a control frame, which is all that gorilla needs.
-const (
-	readBufferBytes  = 512
-	writeBufferBytes = 1024
-)
+// writeBufferBytes is the size of the pooled buffers in which gorilla builds its writes.
+const writeBufferBytes = 1024
 
 var (
 	writeBuffers sync.Pool
@@ -62,7 +57,7 @@ var (
 // attach takes the upgraded connection over.
 func (s *session) attach(ws *websocket.Conn) {
 	s.ws = ws
-	*s.br = *bufio.NewReaderSize((*readHalf)(&s.conn), controlBytesMax) // shrink the buffer, which is still empty
+	s.reader.shrink(&s.conn)
 	ws.SetReadLimit(wire.ClientMessageBytesMax)
 	ws.SetPingHandler(s.handlePing)
 	ws.SetCloseHandler(s.handleClose)
@@ -139,7 +134,7 @@ func (s *session) shouldResetStack(pong bool) bool {
 
 // wait returns when gorilla has a frame to read. It reads pongs itself, and then returns pong = true.
 func (s *session) wait() (pong bool, err error) {
-	head, err := s.br.Peek(2)
+	head, err := s.reader.Peek(2)
 	if err != nil {
 		return false, err
 	}
@@ -147,7 +142,7 @@ func (s *session) wait() (pong bool, err error) {
 	if head[0] != opPong || !masked || n > controlBytesMax {
 		return false, nil
 	}
-	_, err = s.br.Discard(2 + 4 + n)
+	_, err = s.reader.Discard(2 + 4 + n)
 	return true, err
 }
 

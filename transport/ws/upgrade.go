@@ -132,7 +132,7 @@ func newUpgrader(refuse func(status int, reason error)) websocket.Upgrader {
 	}
 }
 
-// hijacker gives gorilla the session's readHalf in place of the connection, and a small reader for it.
+// hijacker gives gorilla the session's readHalf in place of the connection, and its sharedReader.
 type hijacker struct {
 	http.ResponseWriter
 	session *session
@@ -156,10 +156,9 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		pinged:   &s.pinged,
 		sessions: s,
 	}
-	half := (*readHalf)(&h.session.conn)
 	if brw.Reader.Buffered() == 0 { // otherwise gorilla rejects the client for sending data before the handshake
-		h.session.br = bufio.NewReaderSize(half, readBufferBytes)
-		brw = bufio.NewReadWriter(h.session.br, brw.Writer)
+		h.session.reader = newSharedReader(&h.session.conn)
+		brw = bufio.NewReadWriter(h.session.reader.Reader, brw.Writer)
 	}
-	return half, brw, nil
+	return (*readHalf)(&h.session.conn), brw, nil
 }
