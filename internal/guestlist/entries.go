@@ -1,6 +1,7 @@
 package guestlist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -20,31 +21,33 @@ type Entry struct {
 	Line    int
 	Text    string     // what the list says
 	Marker  string     // the number or bullet at the start of Text, which Name does not have
-	Name    board.Name // "" if Text cannot be a name. The host may confirm the Name of an entry that is left out
+	Name    board.Name // "" if Text cannot be a name. A left-out entry may have a name, which the host can confirm
 	LeftOut Reason     // "" for a guest
-	Fault   error      // why the entry is left out, and what to change. It is nil for a guest and for the headings
+	Fault   error      // LeftOut as a sentence that says what to change. It is nil for a guest and for the headings
 }
 
-// Entries returns at least one entry for each row. The entries of the leftmost chosen column come first.
-// It returns none if no column is chosen, and an error if the list has more names than the limit of Read.
-// A plain list ignores the choice of columns.
+// Entries returns at least one entry for each row. columns says what each column of a table holds. A plain list
+// ignores it. If the rows have several names side by side, all entries of the leftmost name come first.
+// Entries returns none if no column is chosen, and an error if the list has more names than the limit of Read.
 func (l *List) Entries(columns []pasted.Column) ([]Entry, error) {
 	if !l.isTable {
 		columns = l.Columns()
 	}
 	sources := nameSources(columns)
+	chosenColumns := slices.Concat(sources...)
 	var entries []Entry
-	seen := map[string]bool{} // by names.Key
+	guests := nameSet{}
 	for s, source := range sources {
+		isFirstPass := s == 0 // a row without names gets one entry, and not one for each source
 		for i, row := range l.rows {
 			isHeadings := i == 0 && l.headings != nil
 			text := textIn(row, source)
 			switch {
-			case isHeadings && s == 0:
-				entries = append(entries, leftOutRow(row, Heading, nil))
 			case !isHeadings && text != "":
-				entries = append(entries, l.entryOf(i, text, seen))
-			case s == 0 && textIn(row, slices.Concat(sources...)) == "":
+				entries = append(entries, l.entryOf(i, text, guests))
+			case isFirstPass && isHeadings:
+				entries = append(entries, leftOutRow(row, Heading, nil))
+			case isFirstPass && textIn(row, chosenColumns) == "":
 				entries = append(entries, leftOutRow(row, Empty, errEmpty))
 			}
 			if len(entries) > l.namesMax {
@@ -54,6 +57,12 @@ func (l *List) Entries(columns []pasted.Column) ([]Entry, error) {
 	}
 	return entries, nil
 }
+
+// nameSet is a set of names in which names that look alike are equal.
+type nameSet map[string]bool
+
+func (s nameSet) add(name board.Name)      { s[names.Key(name)] = true }
+func (s nameSet) has(name board.Name) bool { return s[names.Key(name)] }
 
 // textIn joins a row's cells in some columns.
 func textIn(row pasted.Row, columns []int) string {
@@ -71,6 +80,7 @@ func normaliseText(text string) string {
 	return strings.Join(strings.Fields(norm.NFC.String(names.Visible(text))), " ")
 }
 
+// leftOutRow returns an entry whose text is a whole row.
 func leftOutRow(row pasted.Row, reason Reason, fault error) Entry {
 	filled := slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" })
 	return Entry{Line: row.Line, Text: strings.Join(filled, " · "), LeftOut: reason, Fault: fault}
@@ -79,29 +89,26 @@ func leftOutRow(row pasted.Row, reason Reason, fault error) Entry {
 // addressAfterName matches the address in "Ann <ann@example.org>" and in "Ann (ann@example.org)".
 var addressAfterName = regexp.MustCompile(` ?<[^<>]*@[^<>]*>$| \([^ ()]+@[^ ()]+\)$`)
 
-// entryOf returns the entry for a text in row i. seen has the names of the earlier entries, and gets this one's.
-func (l *List) entryOf(i int, text string, seen map[string]bool) Entry {
-	entry := Entry{Line: l.rows[i].Line, Text: text}
-	entry.Marker, text = pasted.CutMarker(text)
-	name := pasted.Unquote(addressAfterName.ReplaceAllString(text, ""))
-	if name == "" {
-		name = text
-	}
-	entry.LeftOut, entry.Fault = l.doubtAbout(i, name)
+// entryOf returns the entry for a text in row i. If the entry is a guest, entryOf adds its name to guests.
+func (l *List) entryOf(i int, text string, guests nameSet) Entry {
+	marker, unmarked := pasted.CutMarker(text)
+	withoutAddress := pasted.Unquote(addressAfterName.ReplaceAllString(unmarked, ""))
+	written := cmp.Or(withoutAddress, unmarked) // an address without a name stays, so that the host sees the reason
+	name, nameErr := chooseName(written)
+	doubt, advice := l.doubtAbout(i, written)
+	// Exports and mails often list a person twice. But a host who types a name on two lines means two guests.
+	isExportOrMail := l.isTable || addressAfterName.MatchString(unmarked)
 
-	var err error
-	entry.Name, err = chooseName(name)
-	// Exports and mails often list a person twice. A host who writes a name on two lines means two guests.
-	mayBeRepeat := l.isTable || addressAfterName.MatchString(text)
-	key := names.Key(entry.Name)
+	entry := Entry{Line: l.rows[i].Line, Text: text, Marker: marker, Name: name}
 	switch {
-	case entry.LeftOut != "":
-	case err != nil:
-		entry.LeftOut, entry.Fault = Invalid, err
-	case mayBeRepeat && seen[key]:
+	case doubt != "":
+		entry.LeftOut, entry.Fault = doubt, advice
+	case nameErr != nil:
+		entry.LeftOut, entry.Fault = Invalid, nameErr
+	case isExportOrMail && guests.has(name):
 		entry.LeftOut, entry.Fault = Repeated, errRepeated
 	default:
-		seen[key] = true
+		guests.add(name)
 	}
 	return entry
 }
@@ -120,8 +127,10 @@ func chooseName(text string) (board.Name, error) {
 // EntriesByHeadings returns the entries for a caller that cannot ask the host to choose columns.
 // It refuses a table whose headings do not say where the names are.
 func (l *List) EntriesByHeadings() ([]Entry, error) {
-	if len(nameSources(l.Columns())) == 1 {
-		return l.Entries(l.Columns())
+	columns := l.Columns()
+	hasOneNamePerRow := len(nameSources(columns)) == 1
+	if hasOneNamePerRow {
+		return l.Entries(columns)
 	}
 	widest := slices.MaxFunc(l.rows, func(a, b pasted.Row) int { return len(a.Cells) - len(b.Cells) })
 	const format = `line %d has %d columns, and it is unclear which one has the names: begin the list with headings, ` +
@@ -132,7 +141,7 @@ func (l *List) EntriesByHeadings() ([]Entry, error) {
 // faultsMax is how many entries the error of Guests describes. It counts the others.
 const faultsMax = 3
 
-// Guests returns the entries without the headings. It fails if any other entry is left out, and names the lines.
+// Guests returns the entries that are guests. If any entry has a Fault, it returns an error that names those lines.
 func Guests(entries []Entry) ([]Entry, error) {
 	var guests []Entry
 	var faults []string

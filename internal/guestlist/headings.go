@@ -30,28 +30,36 @@ func normaliseHeading(cell string) string {
 	return strings.Join(strings.Fields(headingPunctuation.Replace(strings.ToLower(normaliseText(cell)))), " ")
 }
 
-// headingColumns says for each cell of a row which part of a name it is the heading of. It returns nil if none is.
+// headingColumns reads a row as headings, and returns what each column holds. It returns nil if the row has no heading
+// for names.
 func headingColumns(cells []string) []pasted.Column {
 	headings := make([]string, min(len(cells), pasted.ColumnsMax))
 	for i := range headings {
 		headings[i] = normaliseHeading(cells[i])
 	}
-	choose := func(kinds map[string]pasted.Column) []pasted.Column {
-		columns := make([]pasted.Column, len(headings))
-		for i, heading := range headings {
-			columns[i] = kinds[heading]
-		}
-		return columns
+	meanings := nameHeadings(headings)
+	if meanings == nil {
+		return nil
 	}
+	columns := make([]pasted.Column, len(headings))
+	for i, heading := range headings {
+		columns[i] = meanings[heading]
+	}
+	return columns
+}
+
+// nameHeadings picks the headings under which the names are, and returns what each of them means, or nil.
+// The meaning depends on the other headings: "name" is a whole name, but beside "vorname" it is a last name.
+func nameHeadings(headings []string) map[string]pasted.Column {
 	for _, pair := range headingPairs {
 		first, last := pair[0], pair[1]
 		if slices.Contains(headings, first) && slices.Contains(headings, last) {
-			return choose(map[string]pasted.Column{first: pasted.FirstName, last: pasted.LastName})
+			return map[string]pasted.Column{first: pasted.FirstName, last: pasted.LastName}
 		}
 	}
 	for _, heading := range singleHeadings {
 		if slices.Contains(headings, heading) {
-			return choose(map[string]pasted.Column{heading: pasted.Name})
+			return map[string]pasted.Column{heading: pasted.Name}
 		}
 	}
 	return nil

@@ -45,6 +45,7 @@ func Read(text string, limit int) (*List, error) {
 }
 
 // Columns returns what the headings say about each column. It returns nil for a table without headings.
+// A plain list has one column of names.
 func (l *List) Columns() []pasted.Column {
 	if !l.isTable {
 		return []pasted.Column{pasted.Name}
@@ -75,6 +76,7 @@ func tableSeparator(lines []pasted.Line) string {
 	}
 	linesWith := map[string]int{}
 	for _, line := range lines {
+		// The commas between a mail's recipients separate people, and not columns.
 		if recipientsOf(line.Text, len(lines) == 1) == nil {
 			linesWith[separatorOf(line.Text)]++
 		}
@@ -93,9 +95,10 @@ var (
 	lastNameFirst = regexp.MustCompile(`^[^,@\d]+,\p{Zs}[^,@\d]+$`)
 )
 
-// separatorOf returns the first separator that stands between two cells of a line, or "".
+// separatorOf returns the first of pasted.Separators that stands between two cells of a line, or "".
 func separatorOf(line string) string {
-	line = trimCell(quotedOrWink.ReplaceAllString(line, "text"))
+	const placeholder = "text" // not "", because the separators around an empty cell would be trimmed
+	line = trimCell(quotedOrWink.ReplaceAllString(line, placeholder))
 	for _, separator := range pasted.Separators {
 		isPartOfName := separator == "," && lastNameFirst.MatchString(line)
 		if strings.Contains(line, separator) && !isPartOfName {
@@ -113,7 +116,7 @@ func plainRows(lines []pasted.Line) []pasted.Row {
 		if items == nil {
 			items = []string{line.Text}
 		}
-		marker := line.Marker
+		marker := line.Marker // the line's number or bullet stays with its first item
 		for _, item := range items {
 			if cell := pasted.CleanCell(trimCell(item)); cell != "" {
 				rows = append(rows, pasted.Row{Line: line.Number, Cells: []string{marker + cell}})
@@ -130,18 +133,25 @@ func trimCell(text string) string { return strings.Trim(text, " \t;,") }
 var (
 	// recipientsHeader matches the start of a mail's line of recipients, in the languages of the page.
 	recipientsHeader = regexp.MustCompile(`(?i)^(to|cc|bcc|an|kopie|para|cco|à|cci|do|dw|udw) ?: +`)
-	// recipient matches "ann@example.org" or "Lee, Ann <ann@example.org>", and the separator after it.
-	recipient = regexp.MustCompile(` *([^\s,;"<>]+@[^\s,;"<>]+|[^\t;<>]*<[^<>]*@[^<>]*>) *([,;]|$)`)
+	// recipient matches one recipient, and the separator after it.
+	recipient = regexp.MustCompile(` *(` + bareAddress + `|` + nameWithAddress + `) *([,;]|$)`)
+)
+
+// The two forms of a recipient.
+const (
+	bareAddress     = `[^\s,;"<>]+@[^\s,;"<>]+`  // ann@example.org
+	nameWithAddress = `[^\t;<>]*<[^<>]*@[^<>]*>` // Lee, Ann <ann@example.org>
 )
 
 // recipientsOf splits a line of a mail's recipients, and returns nil for any other line.
-// The recipients need no addresses if they follow a header such as "To:", or if the list has no other line.
 func recipientsOf(line string, isOnlyLine bool) []string {
 	header := recipientsHeader.FindString(line)
-	line = line[len(header):]
-	if strings.Contains(line, "@") && recipient.ReplaceAllString(line, "") == "" {
+	line = strings.TrimPrefix(line, header)
+	allHaveAddresses := strings.Contains(line, "@") && recipient.ReplaceAllString(line, "") == ""
+	if allHaveAddresses {
 		return recipient.FindAllString(line, -1)
 	}
+	// "Ann, Bob" could also be a row of a table. It names two people only after "To:", or as the only line.
 	if header == "" && !isOnlyLine {
 		return nil
 	}

@@ -101,7 +101,7 @@ func TestEntries(t *testing.T) {
 func TestPersonalDataWaitsForTheHost(t *testing.T) {
 	for want, texts := range map[Reason][]string{
 		Address: {"ann@example.org", "cy＠example.org", "di@example.\u200borg", "@ann"},
-		Row: {
+		Extra: {
 			"Flo 4th March 2015", "Gil +447700900123", "Ann 4-Mar-15", "Ann 4Mar15", "Ann 4 March", "Ann 4/3",
 			"Ann040315", "Ann ２０１５", "Ann ٢٠١٥", "Ann 06 39 98", "Ann 12 High Street", "2",
 		},
