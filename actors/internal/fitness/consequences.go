@@ -94,6 +94,8 @@ func (c Condition) Duties() duty.Set {
 	return duties
 }
 
+func (c Condition) mayOwn() bool { return c.Duties().Has(duty.Own) }
+
 // Fault returns the main fault of a node in this condition: the first of its findings in consequences that has a kind.
 // ClockJumped is never the main fault. The address only fills in fault.Machine.
 func (c Condition) Fault(address string) (fault board.Fault, found bool) {

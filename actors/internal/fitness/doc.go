@@ -35,8 +35,7 @@
 // # Terms for a node's health
 //
 //   - A finding is one statement about a node, such as Slow. A condition is a set of findings.
-//   - A symptom is a finding that costs no duty, because all nodes may have it at once.
-//   - A fault is a finding that blames this node. It costs duties, and operators are told about it.
+//   - A symptom costs no duty. A precaution costs a duty. A fault costs duties, and blames the node.
 //   - A node is not ready if its /readyz fails, which alerts operators. Readiness is no duty. The load balancer has
 //     its own check, so a node that is not ready may still take players, and a ready node may take none.
 //
@@ -47,10 +46,13 @@
 //	facts.go         the input
 //	durations.go     two helpers that all rules use: stopwatch and hold
 //	decide.go        Decide, which calls the rules in the following files
-//	store.go         Has the node lost the store, or missed changes in it?
+//	store.go         Has the node lost the store?
+//	records.go       Has the node missed changes in the store?
 //	sides.go         Does another side serve the board?
 //	slowness.go      Is the node slower than the other nodes?
 //	stability.go     Does the node keep losing its peers, or keep panicking?
 //	clocks.go        Is the node's clock wrong?
+//	capacity.go      Has the node run out of connections or disk space?
 //	overload.go      Does a lack of CPU time explain a fault?
+//	outage.go        Does the store fail for all nodes? Decide does not need this answer
 package fitness

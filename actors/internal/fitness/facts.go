@@ -18,9 +18,7 @@ type Facts struct {
 	TimerLag  Delays // how late the node's timers fire; they are late if the node lacks CPU time
 	Panics    int64  // how often an actor has panicked since the start
 
-	// Observed has the findings that the caller sets, because they need no comparison with other nodes: Joining,
-	// Loading, Draining, ClockJumped, BehindBalancer, HasPlayers, KeyMismatch, Full and DiskFull.
-	// Decide finds all others.
+	// Observed has the findings that need no comparison with other nodes, such as Loading. Decide finds all others.
 	Observed Condition
 
 	// The store. The node probes it with a call every second.
@@ -104,14 +102,26 @@ func (f *Facts) healthyOthers() (healthy []OtherNode) {
 	return healthy
 }
 
-// countHealthyWithout counts the healthy other nodes that have none of the given symptoms.
-func (f *Facts) countHealthyWithout(symptoms Condition) (count int) {
+// countHealthyWithout counts the healthy other nodes that do not have a symptom.
+func (f *Facts) countHealthyWithout(symptom Condition) (count int) {
 	for _, other := range f.healthyOthers() {
-		if !other.Condition.HasAny(symptoms) {
+		if !other.Condition.HasAny(symptom) {
 			count++
 		}
 	}
 	return count
+}
+
+// hearsTooFewMembers reports whether at least as many members are missing as are present.
+//
+// For an edge, more members must be missing than are present. So the only edge of an owner keeps showing the board
+// when the owner dies. Only the owner has the store, so nothing can change meanwhile.
+func (f *Facts) hearsTooFewMembers() bool {
+	present := 1 + len(f.Peers) // including this node
+	if f.Edge {
+		return present < f.MissingMembers
+	}
+	return present <= f.MissingMembers
 }
 
 // isAtLeastHalf reports whether count nodes are at least half of all running nodes, including this node.

@@ -20,29 +20,29 @@ type overloadJudge struct {
 	faulty   stopwatch // runs while the node has one of the silenceFaults, whether it is postponed or not
 }
 
-// postponeFaults returns the condition that the node reports. found has the findings of all other judges, and last is
-// the node's previous condition.
-func (j *overloadJudge) postponeFaults(f *Facts, found, last Condition) Condition {
+// excuses reports whether the node has silenceFaults that it should not report yet. found has the findings of all
+// other judges, and last is the node's previous condition.
+func (j *overloadJudge) excuses(f *Facts, found, last Condition) bool {
 	lacksCPU := j.lacksCPU.update(f.NowMs, found.HasAny(TimersLate) && found.HasAny(Lagging), HiccupMs)
 	faultyMs := j.faulty.update(f.NowMs, found.HasAny(silenceFaults))
-	patienceMs := int64(overloadPatienceMs)
-	if f.othersHaveSpareCPU() { // they could take the load, so wait only as long as a permitted stall may last
-		patienceMs = HiccupMs
-	}
 	switch {
-	case !lacksCPU, !found.HasAny(silenceFaults): // there is nothing to postpone
-		return found
+	case !lacksCPU || !found.HasAny(silenceFaults):
+		return false
 	case last.HasAny(silenceFaults): // the node has reported such a fault already, and does not withdraw it
-		return found
+		return false
 	case found.HasAny(Slow | Refused): // the node gives up its players anyway
-		return found
-	case faultyMs >= patienceMs:
-		return found
+		return false
+	case f.othersHaveSpareCPU(): // they could take the load, so wait only as long as a permitted stall may last
+		return faultyMs < HiccupMs
 	}
-	// The node keeps its work and its players, but stops showing what may be outdated.
-	mayLackTiles := found.HasAny(CutOff) // tiles come from the other nodes, not from the store
-	precautions := RecordsLate | TilesStale.If(mayLackTiles)
-	return (found &^ silenceFaults) | precautions
+	return faultyMs < overloadPatienceMs
+}
+
+// withPrecautionsInstead replaces the silenceFaults in a condition by precautions. The node then keeps its work and
+// its players, but stops showing what may be outdated.
+func withPrecautionsInstead(c Condition) Condition {
+	mayLackTiles := c.HasAny(CutOff) // tiles come from the other nodes, not from the store
+	return (c &^ silenceFaults) | RecordsLate | TilesStale.If(mayLackTiles)
 }
 
 // Overloaded returns the resource for which most nodes of this side wait, or nil. own is this node's condition.

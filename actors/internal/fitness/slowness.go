@@ -23,7 +23,7 @@ type slownessJudge struct {
 	timersVeryLate stopwatch // runs while most timers are at least slowMs late
 	storeVeryLate  stopwatch // runs while even the quickest probes of the store take at least slowMs
 
-	timersLate, storeLate, slow hold // each holds the finding of that name
+	timersLate, storeLate, slow hold // each keeps the finding of that name
 	catchingUp                  hold // active while the node is starved of CPU time, and until it has caught up
 }
 
@@ -45,7 +45,10 @@ func (j *slownessJudge) judge(f *Facts, gapMs int64) Condition {
 
 	// A starved node falls behind, and could go on showing what a moderator has just hidden.
 	catchingUp := j.catchingUp.update(f.NowMs, starved, recordsCatchUpMs)
-	return found | (RecordsLate | TilesStale).If(catchingUp)
+	if catchingUp {
+		found |= RecordsLate | TilesStale
+	}
+	return found
 }
 
 // isStarvedOfCPU reports whether the node's timers have been very late for a while, and the other nodes' timers are

@@ -17,7 +17,7 @@ type interruptionJudge struct {
 	recentSilence      hold // active while all peers are silent, and for statusDelayMs afterwards
 	recentInterruption hold // active for FlappingMs after an interruption has begun
 
-	interrupted, unstable hold // each holds the finding of that name
+	interrupted, unstable hold // each keeps the finding of that name
 }
 
 // judge returns Interrupted if two interruptions have begun within FlappingMs. It adds Unstable if the peers are not

@@ -46,6 +46,12 @@ var (
 // StoreDown reports whether no node can use the store. The full disk of an embedded store has a name of its own.
 func (h *Health) StoreDown() bool { return h.current().facts.StoreDown() && !h.storeHealth().LowSpace }
 
+// PaintingInterrupted reports whether no node can save placements, because the store fails or its disk is full.
+// Only the embedded store reports its free space, and no other node can take over from that store.
+func (h *Health) PaintingInterrupted() bool {
+	return h.storeHealth().LowSpace || h.current().facts.PaintingInterrupted()
+}
+
 // CheckStore returns an error if this node knows that it cannot store a change now. Callers must then refuse the
 // change. It would otherwise wait for the store, and take effect when nobody expects it any more.
 func (h *Health) CheckStore() error {

@@ -32,3 +32,30 @@ func TestPaintingInterrupted(t *testing.T) {
 		}
 	}
 }
+
+// When this fails, operators look for an outage that does not exist, or are not told of a real one.
+func TestStoreDown(t *testing.T) {
+	without, quick := OtherNode{Condition: NoStore}, OtherNode{Ready: true}
+	slow, edge := OtherNode{Condition: NoStore, Ready: true}, OtherNode{Condition: NoStore, Ready: true, Edge: true}
+	for name, c := range map[string]struct {
+		facts Facts
+		want  bool
+	}{
+		"a single node":              {Facts{WritesFail: true}, true},
+		"all nodes":                  {Facts{WritesFail: true, Peers: []OtherNode{without, without}}, true},
+		"the survivors":              {Facts{WritesFail: true, Peers: []OtherNode{without}, MissingMembers: 1}, true},
+		"an owner whose edges read":  {Facts{WritesFail: true, SoleOwner: true, Peers: []OtherNode{{Edge: true}}}, true},
+		"the edges of a dead owner":  {Facts{WritesFail: true, Edge: true, Peers: []OtherNode{edge}}, true},
+		"the only edge":              {Facts{WritesFail: true, Edge: true, MissingMembers: 1}, true},
+		"only this node":             {Facts{WritesFail: true, Peers: []OtherNode{without, quick}}, false},
+		"only the other nodes":       {Facts{Peers: []OtherNode{without, without}}, false},
+		"a node that hears nobody":   {Facts{WritesFail: true, MissingMembers: 2}, false},
+		"an outsider has the store":  {Facts{WritesFail: true, Outsiders: []OtherNode{{}}}, false},
+		"slow for all":               {Facts{StoreSilentMs: 60_000, Peers: []OtherNode{slow, slow}}, false},
+		"slow, and one write failed": {Facts{WritesFail: true, Peers: []OtherNode{slow, slow}}, false},
+	} {
+		if got := c.facts.StoreDown(); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
