@@ -201,7 +201,8 @@ func TestPastOfALargeBoard(t *testing.T) {
 	storetest.CommitPlacements(t, st, historytest.RandomPlacements(10))
 	large := board.SettingsRecord{Settings: board.DefaultSettings()}
 	large.Width = 10_000
-	p := New(st, history.NewRuleCache(st), func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }, "", 0, noLog)
+	settings := func(context.Context) ([]board.SettingsRecord, error) { return []board.SettingsRecord{large}, nil }
+	p := New(st, history.NewRuleCache(st), settings, "", 0, noLog)
 	if _, err := p.BoardAt(t.Context(), 5000, board.Rect{X: 500, Width: 500, Height: 500}, func(board.PastChunk) {}); err != nil || len(p.blocks) != 0 {
 		t.Errorf("%d blocks were read for an empty area, %v", len(p.blocks), err)
 	}
@@ -289,7 +290,8 @@ func TestBoardsStopLongBeforeTheDiskIsFull(t *testing.T) {
 	for health, want := range map[*store.Health]bool{
 		{}: true, {FreeBytes: boardsFreeMin}: true, {FreeBytes: boardsFreeMin - 1}: false, {LowSpace: true}: false,
 	} {
-		if got := New(storeWithHealth{mem.New(), *health}, nil, nil, t.TempDir(), 1, noLog).HasSpace(t.Context()); got != want {
+		p := New(storeWithHealth{mem.New(), *health}, nil, nil, t.TempDir(), 1, noLog)
+		if got := p.HasSpace(t.Context()); got != want {
 			t.Errorf("%+v: got %v", health, got)
 		}
 	}
