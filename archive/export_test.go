@@ -12,6 +12,7 @@ import (
 	"image/gif"
 	"image/png"
 	"iter"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -217,7 +218,8 @@ func TestFilmOfPastBoards(t *testing.T) {
 		}
 		return all
 	}
-	got := frames(film.PastDots(t.Context(), past.New(st, history.NewRuleCache(st), nil, "", 0)))
+	boards := past.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
+	got := frames(film.PastDots(t.Context(), boards))
 	public := ExportConfig{Span: history.Span{Rect: film.Rect}, Public: true}
 	if !slices.Equal(got, frames(Dots(t.Context(), st, public))) || slices.Max(got) == 0 {
 		t.Error("the frames differ from those of the replay, or are empty")
@@ -384,7 +386,8 @@ func every(t *testing.T, fromMs, toMs, stepMs int64) []int64 {
 
 func shortFilm(t *testing.T, st history.Store, r board.Rect, firstMs, lastMs int64) Film {
 	t.Helper()
-	film, err := ShortFilm(t.Context(), past.New(st, history.NewRuleCache(st), nil, "", 0), r, firstMs, lastMs, 1)
+	boards := past.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
+	film, err := ShortFilm(t.Context(), boards, r, firstMs, lastMs, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -56,7 +57,8 @@ func startParty(t *testing.T) *party {
 	p.setClosed(false)
 	settings := func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) }
 	p.Library = NewLibrary(Config{
-		Dir: t.TempDir(), Store: st, Past: past.New(st, history.NewRuleCache(st), settings, "", 0),
+		Dir: t.TempDir(), Store: st,
+		Past:        past.New(st, history.NewRuleCache(st), settings, "", 0, slog.New(slog.DiscardHandler)),
 		Corrections: corrections{}, Groups: &p.groups,
 		Settings: func() board.SettingsRecord { return *p.settings.Load() },
 	})
