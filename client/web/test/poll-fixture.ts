@@ -7,6 +7,7 @@ import { Refused } from "../src/engine/http.ts";
 import { PollConnection } from "../src/engine/polling/index.ts";
 import type { Connection, ConnectionEvents } from "../src/engine/session-deps.ts";
 import { Session } from "../src/engine/session.ts";
+import { STALL_MS_MAX } from "../src/engine/timeout.ts";
 import type { Me } from "../src/protocol/api.gen.ts";
 import { boardChunks, chunkOf, rectChunks, rectHas, tileIndex } from "../src/protocol/grid.ts";
 import { wordText } from "../src/protocol/hash.ts";
@@ -42,6 +43,7 @@ export class PollFixture {
   tilesPerSecond = 0;
   latencyMs = () => 20;
   lost = (_second: number) => false; // a request for this second fails
+  stallsBoard = () => false; // this download of the board stalls
   stoppedAtMs = 0; // since then the node is down, and a cache serves the config and the seconds from before
   early404 = false; // somebody asks for each second too early, so the cache answers 404 until that second exists
   imageAgeS = () => 0; // of the cache's copy
@@ -206,7 +208,11 @@ export class PollFixture {
         const exists = second <= this.newest && second >= Math.max(this.#firstSecond, this.newest - 59) && epoch === wordText(this.model.epoch);
         return exists ? this.#second(second) : { epoch: wordText(this.model.epoch), newest: this.newest };
       }),
-      board: () => this.#request("board", () => this.#images([...rectChunks(this.scope)])),
+      board: () => this.#request("board", async () => {
+        if (!this.stallsBoard()) return this.#images([...rectChunks(this.scope)]);
+        await this.#sleep(STALL_MS_MAX);
+        throw new DOMException("", "AbortError");
+      }),
       chunk: (chunk) => this.#request("chunk", () => this.#images([chunk])),
       me: () => this.#request("me", () => (this.outage ? Promise.reject(new Refused("", "busy")) : this.me)),
       following: () => this.#request("following", () => "followed"),

@@ -77,7 +77,7 @@ test("a refused download is retried after the server's delay, or else with backo
   assert.equal(f.downloads.length, 2);
   assert.equal(f.downloads[1]!.fresh, false, "caches shield the server");
   f.random = 1;
-  for (let n = 2, waitMs = 2000; n < 8; n++, waitMs = Math.min(30_000, 2 * waitMs)) {
+  for (let n = 2, waitMs = 2000; n < 8; n++, waitMs = Math.min(25_000, 2 * waitMs)) {
     f.downloads.at(-1)!.fail(n % 2 === 0 ? undefined : new Refused("The server answered 502.", ""));
     await flushPromises();
     advanceWithHeartbeats(waitMs - 1000);
@@ -217,7 +217,7 @@ test("a crowd spreads wider with each failure, so that an outage ends without a 
     waits.push(Math.round(f.waitMs() / 1000));
     f.clock.advance(f.waitMs());
   }
-  assert.deepEqual(waits, [10, 20, 30, 30]);
+  assert.deepEqual(waits, [10, 20, 25, 25]);
 });
 
 test("reconnects back off with jitter, and a lasting connection resets the backoff", async () => {
@@ -231,7 +231,7 @@ test("reconnects back off with jitter, and a lasting connection resets the backo
     f.clock.advance(f.waitMs());
     assert.ok(f.connected);
   }
-  assert.deepEqual(waits, [1, 2, 4, 8, 16, 30, 30, 30]);
+  assert.deepEqual(waits, [1, 2, 4, 8, 16, 25, 25, 25]);
   f.hello();
   f.base();
   await flushPromises();
@@ -267,8 +267,8 @@ test("retryNow, Move messages and close codes decide when the session reconnects
   f.clock.advance(1);
   assert.equal(f.connections, 3);
   f.close(1013);
-  assert.equal(f.waitMs(), 15_000);
-  f.clock.advance(15_000);
+  assert.equal(f.waitMs(), 12_500);
+  f.clock.advance(12_500);
   f.close(4002);
   assert.equal(f.kind, "stopped");
   f.clock.advance(1e6);
@@ -437,16 +437,6 @@ test("events of a replaced connection are ignored", async () => {
   old.closed(1006);
   assert.equal(f.kind, "live");
   assert.equal(f.session.settings?.frozen, false);
-});
-
-test("attempts that hang still begin at most 30 s apart", () => {
-  const f = new Fixture();
-  f.random = 0.999;
-  f.session.connect();
-  for (let i = 0; i < 8; i++) f.clock.advance(30_000);
-  const before = f.connections;
-  for (let i = 0; i < 10; i++) f.clock.advance(30_000);
-  assert.equal(f.connections - before, 10);
 });
 
 test("a proxy's wish for a sign-in shows after a failed reconnect, and ends with the next Hello", async () => {

@@ -10,6 +10,7 @@ import {
 import { sameWord, type Word } from "../protocol/hash.ts";
 import { sentWhole, type Settings } from "../protocol/settings.ts";
 import type * as wire from "../protocol/wire.ts";
+import { BACKOFF_MS_BASE, backoffMs } from "./backoff.ts";
 import { Board } from "./board.ts";
 import { NOTICE_RETRY_MS_MIN, Placements } from "./placements.ts";
 import {
@@ -22,8 +23,6 @@ import { Timers } from "./timers.ts";
 
 // Waits, in milliseconds.
 const HELLO_MS_MAX = 15_000; // a connection that delivers no Hello in this time is dropped
-const BACKOFF_MS_BASE = 1000;
-const BACKOFF_MS_MAX = 30_000;
 const RECONNECT_MS_PER_PERSON = 0.1; // spreads the first reconnects of 100,000 people over 10 s
 const REQUEST_MS_PER_PERSON = 0.2; // spreads the requests of 100,000 people over 20 s
 const HEARTBEAT_MS_MIN = 1000; // the interval that Hello announces is clamped to this range
@@ -263,10 +262,8 @@ export class Session {
     // `armed` is the newest placement in the queue, so it is null only if the queue is empty.
     const placing = this.placements.pending.unsettled !== null || this.placements.armed !== null;
     const crowdMs = placing ? 0 : this.#online * RECONNECT_MS_PER_PERSON;
-    let maxMs = Math.min(BACKOFF_MS_MAX, Math.max(crowdMs, BACKOFF_MS_BASE) * 2 ** this.#attempts);
-    const hasHung = !this.#hasHello && clock.now() - this.#lastMessageMs >= HELLO_MS_MAX;
-    if (hasHung) maxMs = Math.min(maxMs, BACKOFF_MS_MAX - HELLO_MS_MAX); // that time counts towards the longest wait
-    if (code === CLOSE_TRY_LATER || code === CLOSE_FLOOD) maxMs = BACKOFF_MS_MAX;
+    const failures = code === CLOSE_TRY_LATER || code === CLOSE_FLOOD ? Infinity : this.#attempts;
+    const maxMs = backoffMs(failures, clock.now() - this.#lastMessageMs, Math.max(crowdMs, BACKOFF_MS_BASE));
     this.#attempts++;
     const ms = maxMs * this.#deps.random();
     const waiting = { kind: "waiting", untilMs: clock.now() + ms, busy: code === CLOSE_TRY_LATER } as const;

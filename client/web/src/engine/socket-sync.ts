@@ -7,6 +7,7 @@ import { sameRect, type ChunkRect } from "../protocol/grid.ts";
 import { sameWord, ZERO_WORD } from "../protocol/hash.ts";
 import * as wire from "../protocol/wire.ts";
 import { Audit } from "./audit.ts";
+import { BACKOFF_MS_BASE, downloadBackoffMs } from "./backoff.ts";
 import type { Board } from "./board.ts";
 import { Refused } from "./http.ts";
 import type { SessionDeps, Sync, SyncHost } from "./session-deps.ts";
@@ -15,8 +16,6 @@ import { Timers } from "./timers.ts";
 // Waits, in milliseconds.
 const REPAIR_PAUSE_MS = 100; // between repair requests, to stay within the node's rate limit
 const REPAIR_ANSWER_MS_MAX = 5000; // unanswered repairs are requested again after this long
-const FETCH_BACKOFF_MS_BASE = 1000;
-const FETCH_BACKOFF_MS_MAX = 30_000;
 const FETCH_WAIT_MS_MAX = 120_000; // caps the retry delay that the node asks for
 
 export class SocketSync implements Sync {
@@ -34,6 +33,7 @@ export class SocketSync implements Sync {
   #heardMs = 0; // when the last message about the board arrived
   #resuming = false; // the subscription under way is a resume
   #fetchID = 0; // identifies the current fetch; results of older ones are ignored
+  #fetchBeganMs = 0;
   #fetchFailures = 0; // consecutive
   #lastRepairMs = 0;
 
@@ -130,6 +130,7 @@ export class SocketSync implements Sync {
   /** Downloads and loads the whole board, and retries after failures. A fresh request bypasses caches. */
   #fetch({ fresh }: { fresh: boolean }): void {
     const id = ++this.#fetchID;
+    this.#fetchBeganMs = this.#deps.clock.now();
     this.#deps.fetchBoard(fresh).then(
       (body) => {
         if (id !== this.#fetchID) return;
@@ -152,10 +153,10 @@ export class SocketSync implements Sync {
 
   /** Retries the fetch after the server's retryMs, or with exponential backoff if that is 0. */
   #retryFetch(options: { fresh: boolean }, retryMs = 0): void {
-    const backoffMs = Math.min(FETCH_BACKOFF_MS_MAX, FETCH_BACKOFF_MS_BASE * 2 ** this.#fetchFailures);
+    const backoffMs = downloadBackoffMs(this.#fetchFailures, this.#deps.clock.now() - this.#fetchBeganMs);
     this.#fetchFailures++;
     const waitMs = retryMs > 0
-      ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + FETCH_BACKOFF_MS_BASE * this.#deps.random()
+      ? Math.min(FETCH_WAIT_MS_MAX, retryMs) + BACKOFF_MS_BASE * this.#deps.random()
       : backoffMs * this.#deps.random();
     this.#timers.after("fetch", waitMs, () => this.#fetch(options));
   }

@@ -7,6 +7,7 @@
 import { rectChunks, rectHas, type ChunkRect } from "../../protocol/grid.ts";
 import { wordText } from "../../protocol/hash.ts";
 import type { Hello, Second } from "../../protocol/wire.ts";
+import { downloadBackoffMs } from "../backoff.ts";
 import type { Board } from "../board.ts";
 import type { Images } from "./feed-api.ts";
 import type { PollDeps, Sync, SyncHost } from "../session-deps.ts";
@@ -26,7 +27,6 @@ const CHUNK_REQUESTS_MAX = 20;
 export const PARALLEL_MAX = 6;
 /** While catching up fails or leaves chunks behind, the pause before the next attempt doubles up to this long. */
 const PAUSE_MS_MAX = 16_000;
-const PAUSE_MS_BASE = 1000;
 
 export class FeedSync implements Sync {
   /** The feed needs no subscription. But after a reconnect, this is false until the missed seconds are fetched. */
@@ -121,6 +121,7 @@ export class FeedSync implements Sync {
     if (this.#currentRun !== null || clock.now() < this.#pausedUntilMs) return;
     const run = {};
     this.#currentRun = run;
+    const beganMs = clock.now();
     const tried = new Set<number>(); // the chunks that this run has requested
     let failed = false;
     let retryMs = 0; // the wait that a busy server asks for
@@ -144,7 +145,7 @@ export class FeedSync implements Sync {
       this.#attempts = 0;
       return;
     }
-    const backoffMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_BASE * 2 ** this.#attempts);
+    const backoffMs = Math.min(PAUSE_MS_MAX, downloadBackoffMs(this.#attempts, clock.now() - beganMs));
     this.#attempts++;
     this.#pausedUntilMs = clock.now() + Math.max(retryMs, (backoffMs * (1 + random())) / 2);
   }
@@ -164,14 +165,18 @@ export class FeedSync implements Sync {
     for (let second = this.#newest; second >= from && missing.length < PARALLEL_MAX; second--) {
       if (!this.#seconds.has(second)) missing.push(second);
     }
-    const answers = await Promise.all(missing.map((second) => this.#deps.feed.second(this.#epoch, second)));
+    const results = await Promise.allSettled(missing.map((second) => this.#deps.feed.second(this.#epoch, second)));
     if (this.#currentRun !== run) return false;
-    answers.forEach((answer, i) => {
+    results.forEach((result, i) => {
+      if (result.status === "rejected") return;
       // If the node lacks a second, as after a restart, it answers with the number of its `newest` second instead.
-      if ("newest" in answer) this.#onLost(missing[i]!);
-      else this.#seconds.set(answer.second, answer);
+      if ("newest" in result.value) this.#onLost(missing[i]!);
+      else this.#seconds.set(result.value.second, result.value);
     });
-    return missing.length > 0;
+    const failure = results.find((result) => result.status === "rejected");
+    if (failure === undefined) return missing.length > 0;
+    this.#reapply(); // the other answers count, or a network that loses some requests would seldom let all of them pass
+    throw failure.reason;
   }
 
   /**
