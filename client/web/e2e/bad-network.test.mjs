@@ -116,6 +116,16 @@ describe("behind a bad proxy", { concurrency: PLACED_FIREFOX ? 1 : 5 }, () => {
     test(`the page recovers from seed ${seed}: ${JSON.stringify(scenarioOf(seed))}`, (t) => playSeed(t, seed));
   }
 
+  test("a page whose request for the config has failed still gets its service worker", async (t) => {
+    const proxy = await startBadProxy();
+    t.after(() => proxy.stop());
+    let requests = 0;
+    proxy.misbehave("fail", (req) => req.url.endsWith("/config") && ++requests <= 2);
+    const tab = await newTab(t);
+    await tab.open(proxy.url);
+    await until(() => tab.run(() => navigator.serviceWorker.controller !== null));
+  });
+
   test("an expired sign-in leads to the proxy's page, and an outage does not", async (t) => {
     const { proxy, tab } = await visit(t, 1);
     proxy.misbehave("redirect");

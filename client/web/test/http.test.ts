@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { proxyWantsSignIn, setBaseURL } from "../src/engine/http.ts";
 import { fetchWhole, STALL_MS_MAX } from "../src/engine/timeout.ts";
+import { request } from "../src/page/base/api.ts";
 import { installBrowser } from "./fake-browser.ts";
 import { flushPromises, TestClock } from "./support.ts";
 
 /** Starts a download whose bytes the test delivers through `body`. `outcome` gets its text or its error's name. */
-function download() {
+function download(send = () => fetchWhole(new URL(location.href))) {
   const clock = new TestClock();
   installBrowser(clock);
   let body!: ReadableStreamDefaultController<Uint8Array>;
@@ -17,7 +18,7 @@ function download() {
     init!.signal!.addEventListener("abort", () => body.error(init!.signal!.reason));
     return new Response(stream);
   };
-  const outcome = fetchWhole(new URL(location.href)).then((r) => r.text(), (err: Error) => err.name);
+  const outcome = send().then((r) => r.text(), (err: Error) => err.name);
   return { clock, body, outcome };
 }
 
@@ -33,6 +34,15 @@ for (const [pauseMs, want] of [[STALL_MS_MAX - 1000, "aaa"], [STALL_MS_MAX + 100
     assert.equal(await outcome, want);
   });
 }
+
+test("the page's own requests end when they stall", async () => {
+  setBaseURL("http://placed.test/");
+  const { clock, body, outcome } = download(() => request("stalls"));
+  await flushPromises();
+  clock.advance(STALL_MS_MAX);
+  if (body.desiredSize !== null) body.close();
+  assert.equal(await outcome, "AbortError");
+});
 
 test("only a proxy's refusal asks for a sign-in", async () => {
   setBaseURL("http://placed.test/");

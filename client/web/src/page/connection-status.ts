@@ -2,6 +2,7 @@
 // After a lost connection, the page also checks whether the server has been upgraded.
 
 import { AnswerOrder } from "../engine/answer-order.ts";
+import { downloadBackoffMs } from "../engine/backoff.ts";
 import { browserClock } from "../engine/clock.ts";
 import { fetchConfig, type Config } from "./base/api.ts";
 import { t } from "./base/i18n.ts";
@@ -70,8 +71,8 @@ export class ConnectionStatus {
     this.setOnline(0);
     if (!connected) return;
     this.#events.connected();
-    this.#fetchConfig();
     this.#connections++;
+    this.#fetchConfig();
     // During a rolling upgrade, a reload may have brought the build that is about to go.
     if (this.#connections > 1 || visitType() === "reload") this.#checkBuild();
   }
@@ -83,18 +84,26 @@ export class ConnectionStatus {
     setTimeout(() => import(address.href).catch(() => {}), waitMs);
   }
 
-  /** The request follows the board's, so the browser reuses its connection. */
-  #fetchConfig(): void {
+  /**
+   * The request follows the board's, so the browser reuses its connection. It is repeated while the connection lasts,
+   * because the config says how people sign in, and the service worker is installed only after it.
+   */
+  #fetchConfig(failures = 0): void {
     const { session, ui } = this.#page;
     const request = this.#onlineRequest;
+    const connection = this.#connections;
     const isNewest = this.#configRequests.ask();
+    const beganMs = browserClock.now();
+    const retry = () => {
+      if (this.#connected && connection === this.#connections) this.#fetchConfig(failures + 1);
+    };
     fetchConfig().then(
       (config) => {
         if (!isNewest()) return;
         if (request === this.#onlineRequest && !session.polling) ui.setOnline(config.online);
         this.#events.configured(config);
       },
-      () => {}, // the next heartbeat also carries the number
+      () => setTimeout(retry, Math.random() * downloadBackoffMs(failures, browserClock.now() - beganMs)),
     );
   }
 }

@@ -27,7 +27,10 @@ export async function fetchPastSpan(epoch: Word): Promise<PastSpan> {
  */
 export async function fetchPastBoard(epoch: Word, atMs: number, complete = false, view?: PastView): Promise<BoardBody & Partial<PastView>> {
   try {
-    const r = await request(`${complete ? "desk/past" : `past/${wordText(epoch)}`}/board?at_ms=${atMs}${view ? `&${view.query}` : ""}`, REVALIDATE);
+    const board = `board?at_ms=${atMs}${view ? `&${view.query}` : ""}`;
+    const r = complete
+      ? await request(`desk/past/${board}`, REVALIDATE, fetch) // the node may draw it for 30 s, which is no stall
+      : await request(`past/${wordText(epoch)}/${board}`, REVALIDATE);
     return { ...decodeBoard(new Uint8Array(await r.arrayBuffer())), ...view };
   } catch (err) {
     if (!(err instanceof Refused) || err.code !== "bounds" || view === FIRST_CORNER) throw err;

@@ -1,6 +1,7 @@
 // The page's requests over HTTP.
 
 import { Refused, REVALIDATE, url } from "../../engine/http.ts";
+import { fetchWhole } from "../../engine/timeout.ts";
 import type { Config as ConfigAnswer } from "../../protocol/api.gen.ts";
 import type { ChunkRect } from "../../protocol/grid.ts";
 import { t } from "./i18n.ts";
@@ -26,9 +27,12 @@ export async function problem(r: Response): Promise<Refused> {
   return new Refused(message, typeof p.code === "string" ? p.code : "", Number(p.retry_after_ms ?? 0), p.similar === true);
 }
 
-/** Sends a request to a route below /api/v1. Throws Refused unless it succeeds. */
-export async function request(path: string, init?: RequestInit): Promise<Response> {
-  const r = await fetch(url(path), init);
+/**
+ * Sends a request to a route below /api/v1. Throws Refused for a refusal, and an AbortError for a stall. If the server
+ * may take longer to answer than a stall may last, pass fetch as `send`.
+ */
+export async function request(path: string, init?: RequestInit, send = fetchWhole): Promise<Response> {
+  const r = await send(url(path), init);
   if (!r.ok) throw await problem(r);
   return r;
 }
