@@ -136,7 +136,7 @@ func (s *Session) run(conn *websocket.Conn) {
 		if worked || moved || websocket.IsCloseError(err, wire.CloseRestart) {
 			attempt = 0
 		}
-		if conn, err = s.reconnect(&attempt, moved); err != nil {
+		if conn, err = s.reconnect(&attempt, since, moved); err != nil {
 			s.finish(err)
 			return
 		}
@@ -151,17 +151,20 @@ func (s *Session) awaitsBase() bool {
 }
 
 // reconnect tries until there is a connection. It returns an error when the session is over.
-func (s *Session) reconnect(attempt *int, immediately bool) (*websocket.Conn, error) {
+// began is when the lost connection began.
+func (s *Session) reconnect(attempt *int, began time.Time, immediately bool) (*websocket.Conn, error) {
 	var retryAfter time.Duration
 	for {
 		if !immediately {
 			s.setState(StateWaiting)
-			if err := sleep(s.ctx, max(retryAfter, s.options.Backoff.delay(*attempt))); err != nil {
+			delay := s.options.Backoff.delay(*attempt, time.Since(began))
+			if err := sleep(s.ctx, max(retryAfter, delay)); err != nil {
 				return nil, ErrClosed
 			}
 			*attempt++
 		}
 		immediately, retryAfter = false, 0
+		began = time.Now()
 		s.setState(StateConnecting)
 		conn, hello, err := s.connect(s.ctx)
 		if err == nil {
@@ -187,9 +190,9 @@ func (s *Session) reconnect(attempt *int, immediately bool) (*websocket.Conn, er
 	}
 }
 
-// delay returns a random wait before attempt n, from 0.
-func (b Backoff) delay(n int) time.Duration {
-	limit := b.Max
+// delay returns a random wait before attempt n, from 0. took is how long the failed attempt has taken.
+func (b Backoff) delay(n int, took time.Duration) time.Duration {
+	limit := max(b.Max-took, min(b.Base, b.Max))
 	if b.Base <= limit>>n { // Base<<n could overflow
 		limit = b.Base << n
 	}

@@ -43,13 +43,32 @@ func TestSessionBacksOff(t *testing.T) {
 		tries := 0
 		n.do(func() { tries = n.dials - dials })
 		if tries < 20 || tries > 120 {
-			t.Errorf("%d attempts in ten minutes, want one in 15 s on average", tries)
+			t.Errorf("%d attempts in ten minutes, want one in 12.5 s on average", tries)
 		}
 		n.do(func() { n.down = false })
 		advance(DefaultBackoff.Max + time.Second)
 		n.awaitSynced(s)
 		if states[len(states)-1] != StateLive {
 			t.Errorf("states %v", states)
+		}
+	})
+}
+
+// A session must be live within 30 s after an outage, even if its last attempt hangs until it times out.
+func TestSessionCountsAHungAttemptAsWaiting(t *testing.T) {
+	withNode(t, func(t *testing.T, n *fakeNode) {
+		n.awaitSynced(n.session(mirrorAll))
+		n.do(func() { n.hanging = true })
+		n.disconnectAll()
+		before := 0
+		for range 100 {
+			n.do(func() { before = n.dials })
+			advance(25 * time.Second)
+			n.do(func() {
+				if attempts := n.dials - before; attempts < 1 || attempts > 2 {
+					t.Errorf("%d attempts in 25 s, want 1 or 2", attempts)
+				}
+			})
 		}
 	})
 }
@@ -73,7 +92,7 @@ func TestSessionTrustsAConnectionThatHasWorked(t *testing.T) {
 			advance(time.Second)
 		}
 		if connects := s.Stats().Connects - before; connects > 120 {
-			t.Errorf("%d short connections in ten minutes, want one in 15 s on average", connects)
+			t.Errorf("%d short connections in ten minutes, want one in 12.5 s on average", connects)
 		}
 	})
 }
@@ -104,14 +123,14 @@ func TestBackoff(t *testing.T) {
 	for n, limit := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 10 * time.Second, 10 * time.Second} {
 		var longest, shortest time.Duration = 0, limit
 		for range 1000 {
-			d := b.delay(n)
+			d := b.delay(n, 0)
 			longest, shortest = max(longest, d), min(shortest, d)
 		}
 		if longest > limit || longest < limit*9/10 || shortest > limit/10 {
 			t.Errorf("attempt %d waits %s to %s, want 0 to %s", n, shortest, longest, limit)
 		}
 	}
-	if d := b.delay(1000); d > b.Max || d < 0 {
+	if d := b.delay(1000, 0); d > b.Max || d < 0 {
 		t.Errorf("attempt 1000 waits %s", d)
 	}
 }
@@ -126,7 +145,7 @@ func TestBackoffAlwaysWaits(t *testing.T) {
 		for n := range 70 {
 			longest := time.Duration(0)
 			for range 100 {
-				longest = max(longest, s.options.Backoff.delay(n))
+				longest = max(longest, s.options.Backoff.delay(n, time.Hour))
 			}
 			if longest < DefaultBackoff.Base/2 {
 				t.Fatalf("%+v: attempt %d waits at most %v", b, n, longest)

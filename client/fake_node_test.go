@@ -31,6 +31,7 @@ type fakeNode struct {
 	sessions      map[*fakeSession]bool
 	users         map[board.UserID]*fakeUser
 	down          bool          // nobody can connect
+	hanging       bool          // attempts to connect get no answer
 	refuseStatus  int           // HTTP status of handshakes, 0: accept them
 	body          []byte        // served instead of the board, as a cache would
 	boardFetches  int           // requests for the board so far
@@ -101,6 +102,10 @@ func (n *fakeNode) dial(context.Context, string, string) (net.Conn, error) {
 	n.dials++
 	if n.down {
 		return nil, errors.New("refused: the node is down")
+	}
+	if n.hanging {
+		conn, _ := net.Pipe()
+		return conn, nil
 	}
 	return n.ln.Dial("127.0.0.1"), nil
 }

@@ -101,12 +101,13 @@ type FrameInfo struct {
 }
 
 // Backoff spaces reconnects: before attempt n (from 0) a session waits a random time up to min(Max, Base<<n).
+// The time that the failed attempt has taken counts towards Max, but never lowers that limit below Base.
 type Backoff struct {
 	Base, Max time.Duration
 }
 
-// DefaultBackoff is 0.5 s doubling up to 30 s.
-var DefaultBackoff = Backoff{Base: 500 * time.Millisecond, Max: 30 * time.Second}
+// DefaultBackoff is 0.5 s doubling up to 25 s. That leaves 5 s to be live within 30 s after an outage.
+var DefaultBackoff = Backoff{Base: 500 * time.Millisecond, Max: 25 * time.Second}
 
 // State is the connection state of a session.
 type State uint8

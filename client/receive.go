@@ -180,6 +180,7 @@ const fetchAttemptsMax = 4
 // fetch gets the board over HTTP and hands it to the mirror, unless the connection that needed it has ended.
 func (s *Session) fetch(ctx context.Context, id uint64) {
 	for attempt := range fetchAttemptsMax {
+		began := time.Now()
 		buffer := boardBuffers.Get().(*[]byte)
 		b, body, err := s.api.board(ctx, (*buffer)[:0], attempt > 0)
 		if err == nil {
@@ -195,7 +196,7 @@ func (s *Session) fetch(ctx context.Context, id uint64) {
 			return
 		}
 		s.log.Debug("cannot fetch the board", "err", err)
-		pause := s.options.Backoff.delay(attempt)
+		pause := s.options.Backoff.delay(attempt, time.Since(began))
 		if p, ok := errors.AsType[*Problem](err); ok {
 			pause = max(pause, p.RetryAfter())
 		}

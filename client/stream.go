@@ -50,7 +50,7 @@ func (a *API) Events(ctx context.Context, o EventOptions) iter.Seq2[Event, error
 		backoff := Backoff{Base: cmp.Or(o.Backoff.Base, DefaultBackoff.Base), Max: cmp.Or(o.Backoff.Max, DefaultBackoff.Max)}
 		for failures := 0; ; failures++ {
 			s.api.SetToken(a.Token())
-			before := s.received
+			before, began := s.received, time.Now()
 			err := s.listen(ctx, yield)
 			if err == nil {
 				return
@@ -58,7 +58,7 @@ func (a *API) Events(ctx context.Context, o EventOptions) iter.Seq2[Event, error
 			if s.received > before {
 				failures = 0
 			}
-			wait := backoff.delay(failures)
+			wait := backoff.delay(failures, time.Since(began))
 			p, refused := errors.AsType[*Problem](err)
 			if refused {
 				wait = max(wait, p.RetryAfter())
