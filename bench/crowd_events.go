@@ -22,7 +22,7 @@ const (
 
 // pageBackoff returns the longest time that a page waits before its first reconnect (docs/protocol.md, section 8).
 func pageBackoff(online int) time.Duration {
-	return min(max(time.Second, time.Duration(online)*time.Second/10_000), 30*time.Second)
+	return min(max(time.Second, time.Duration(online)*time.Second/10_000), 25*time.Second)
 }
 
 // killEdge kills the last edge in the middle of a storm. Its part of the crowd, the users and the listeners moves to the other edges.

@@ -17,7 +17,7 @@ const (
 	// sinkConnectTimeout limits the TCP connect, and then the websocket handshake.
 	sinkConnectTimeout = 30 * time.Second
 	// sinkBackoffMax limits the wait before a reconnect, as in the page.
-	sinkBackoffMax = 30 * time.Second
+	sinkBackoffMax = 25 * time.Second
 )
 
 // reconnect opens a socket again as the page does: after a random wait whose limit doubles with each failure. It picks an address at random,

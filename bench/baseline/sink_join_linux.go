@@ -103,6 +103,7 @@ func (s *sink) dialPage(p *page) (net.Conn, error) {
 	s.pages.dialing <- struct{}{}
 	defer func() { <-s.pages.dialing }()
 	s.yieldToLoop()
+	p.heard = time.Now()
 	conn, err := s.dialer().Dial("tcp4", p.address)
 	if err != nil {
 		return nil, err

@@ -12,11 +12,11 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// The page's timing, from client/web/src/engine/session.ts.
+// The page's timing, from session.ts and backoff.ts in client/web/src/engine.
 const (
 	pageHelloTimeout     = 15 * time.Second
-	pageHealthyAfter     = 30 * time.Second // a connection that lasts this long resets the backoff
-	pageSilentHeartbeats = 2.5              // a connection without a message for so many intervals is dropped
+	pageHealthyAfter     = 5 * time.Second // a connection that lasts this long resets the backoff
+	pageSilentHeartbeats = 2.5             // a connection without a message for so many intervals is dropped
 )
 
 // pagesOpeningMax is how many pages of a sink make their first attempt at once, and how many dial at once.
@@ -45,7 +45,7 @@ type page struct {
 	address  string                   // of its last node
 	attempts int                      // since the last healthy connection
 	greeted  time.Time                // when Hello arrived on this connection; zero before that
-	heard    time.Time                // when the last message arrived; a script cannot see pings
+	heard    time.Time                // when the last message arrived, or this attempt began; a script cannot see pings
 	held     map[board.ChunkID]uint64 // pages.shown when the page was last up to date
 	heldAt   time.Time                // when that was; zero for never
 }
@@ -116,9 +116,10 @@ func (p *page) nextBackoff(crowd time.Duration, code closeError) time.Duration {
 		p.attempts++
 	}
 	if code == wire.CloseTryLater || code == wire.CloseFlood {
-		return sinkBackoffMax
+		limit = sinkBackoffMax
 	}
-	return min(limit, sinkBackoffMax)
+	left := max(crowd, sinkBackoffMax-time.Since(p.heard)) // silence counts as waiting
+	return min(limit, left, sinkBackoffMax)
 }
 
 // rejoin makes one attempt at another node. Like a load balancer, it skips nodes that refuse the connection.
