@@ -83,6 +83,7 @@ func (s *LinkSignIn) useLink(w http.ResponseWriter, r *http.Request) (Identity, 
 	if err != nil {
 		return Identity{}, err
 	}
+	// The page relies on this order: it tests a card's code, without using it, by sending a reserved name with it.
 	name, err := names.Choose(body.Name)
 	if err != nil && body.Name != "" {
 		return Identity{}, nameProblem(err)

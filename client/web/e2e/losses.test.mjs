@@ -17,10 +17,10 @@ let host;
 let player;
 
 /** Places a tile as the page's user, and waits until their history lists it. */
-async function placeTile(x) {
-  tokens.set("player", await tokenOf(player));
+async function placeTile(x, page = player) {
+  tokens.set("player", await tokenOf(page));
   await placeAs("player", x, 10, 5);
-  const user = encodeURIComponent(`${await player.getAttribute("#account", "data-user")} `);
+  const user = encodeURIComponent(`${await page.getAttribute("#account", "data-user")} `);
   await until(async () => (await api(`/api/v1/users/${user}/history`)).items.length > 0);
 }
 
@@ -48,11 +48,15 @@ check("a code or a link asks before it abandons anonymous tiles, and open panels
   await player.waitForSelector("#mine li");
   await player.click("#rankings-open");
   await waitText(player, "#rankings-own", "You");
-  await player.click("#account");
-  await player.fill("#name", card.code);
-  await player.click("#sign-in-submit");
-  await waitDialogText(player, "but are no longer yours");
-  await player.keyboard.press("Escape");
+  const anonymous = await tokenOf(player);
+  for (const code of [card.code, card.code.replaceAll("-", "").toLowerCase()]) {
+    await player.click("#account");
+    await submit(player, "#name", code);
+    await waitDialogText(player, "but are no longer yours");
+    await player.keyboard.press("Escape");
+  }
+  assert.equal(await tokenOf(player), anonymous);
+  ignoreFaults(/status of 422/);
   await followLink(player, new URL(card.link).hash);
   await waitDialogText(player, "but are no longer yours");
   await player.click("#sign-in-submit");
@@ -60,6 +64,19 @@ check("a code or a link asks before it abandons anonymous tiles, and open panels
   assert.ok(await player.isHidden("#mine"));
   assert.doesNotMatch(await player.textContent("#rankings-own"), /1 tile/);
   await player.click("#rankings-open");
+});
+
+check("a name that resembles a code gets no such question", async () => {
+  for (const [x, name] of [[40, "DarkMaster99"], [41, "john-paul-jose"]]) {
+    const page = await open(PHONE, "");
+    await signedInAs(page, "anon-");
+    await placeTile(x, page);
+    await page.click("#account");
+    await submit(page, "#name", name);
+    await signedInAs(page, name);
+    await page.close();
+  }
+  ignoreFaults(/status of 403/);
 });
 
 check("a player with a long name is offered Report only for the tiles of others", async () => {

@@ -3,12 +3,15 @@
 import { Refused, t } from "../../app.js";
 import { narrow } from "../../page/base/typed.ts";
 import { field } from "./dialog.ts";
+import { post } from "./server.ts";
 
 /** How many letters and digits each kind of code has. */
 export const CARD_CODE_LENGTH = 12;
 export const ROOM_CODE_LENGTH = 8;
 /** A text of this length is taken for a link or a link's end, and not for a mistyped code. */
 const LINK_LENGTH_MIN = 24;
+/** Nobody may choose this name. */
+const RESERVED_NAME = "placed";
 
 /** The page's own words for the refusals of a typed code, by the problem's code. */
 const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
@@ -22,10 +25,27 @@ const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
 export const lettersOf = (typed: string) => narrow(typed).replace(/[\s\p{Dash}]/gu, "");
 
 /** Whether a text has the length and the letters of a card's code. Some names have them too. */
-export const mayBeCardCode = (typed: string) => /^[A-HJ-NP-Z2-9]{12}$/i.test(lettersOf(typed));
+const mayBeCardCode = (typed: string) => /^[A-HJ-NP-Z2-9]{12}$/i.test(lettersOf(typed));
 
 /** Whether a text is written exactly as cards write their code, so that it is no name. */
-export const isWrittenAsCardCode = (typed: string) => /^\w{4}-\w{4}-\w{4}$/.test(narrow(typed).trim());
+const isWrittenAsCardCode = (typed: string) => /^\w{4}-\w{4}-\w{4}$/.test(narrow(typed).trim());
+
+/**
+ * Reports whether a text that was typed as a name is a card's code. It signs nobody in. Without the dashes, only the
+ * server can tell. It checks the code before the name, so a request with a reserved name fails in one of two ways.
+ */
+export async function isCardCode(typed: string): Promise<boolean> {
+  if (!mayBeCardCode(typed)) return false;
+  if (isWrittenAsCardCode(typed)) return true;
+  try {
+    await sendCard(typed, (invite) => post("invite", { invite, name: RESERVED_NAME }));
+  } catch (err) {
+    const code = err instanceof Refused ? err.code : "";
+    if (code === "card_code") return false;
+    if (code !== "user_reserved") throw err;
+  }
+  return true;
+}
 
 /** The field for a card's code. It also takes a pasted link. */
 export function cardField(id: string, label: string, value = ""): ReturnType<typeof field> {

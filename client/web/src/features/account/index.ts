@@ -7,9 +7,7 @@ import type { AccountPage, Change } from "../../page/features.ts";
 import type { Me, SignedIn } from "../../protocol/api.gen.ts";
 import { setArriving } from "./arrival.ts";
 import { noteLink, postAsNewcomer } from "./captcha.ts";
-import {
-  CARD_CODE_LENGTH, cardField, isWrittenAsCardCode, lettersOf, mayBeCardCode, ROOM_CODE_LENGTH, sendCard,
-} from "./card-code.ts";
+import { CARD_CODE_LENGTH, cardField, isCardCode, lettersOf, ROOM_CODE_LENGTH, sendCard } from "./card-code.ts";
 import { goToDestination, restoreDestination, saveDestination } from "./destination.ts";
 import { button, close, confirm, errorWords, field, linkPanel, show, showError, unsaved, type Part } from "./dialog.ts";
 import { linkFrom, openTab } from "./frame.ts";
@@ -138,12 +136,10 @@ class Steps {
     const roomRow = roomField(outside && room);
     const submit = async () => {
       const code = roomRow.querySelector("input")!.value;
-      const card = lettersOf(code).length >= CARD_CODE_LENGTH ? code : "";
-      const isCard = card !== "" || isWrittenAsCardCode(name.value());
-      if (isCard && this.#hasAnonymousTiles) return this.#typeCard(card || name.value()); // that step says what is lost
-      if (card !== "") return this.#useCard(card);
-      if (await this.#tryAsCard(name.value())) return;
-      return outside ? this.#enterAs(name.value()) : this.#takeName(name.value());
+      if (lettersOf(code).length >= CARD_CODE_LENGTH) return this.#useStrayCard(code);
+      const typed = name.value();
+      if (await isCardCode(typed)) return this.#useStrayCard(typed); // as a name, everybody would read the code
+      return outside ? this.#enterAs(typed) : this.#takeName(typed);
     };
     show({
       ...(!outside && { title: t("account.chooseTitle"), submitLabel: t("account.useName") }),
@@ -206,16 +202,9 @@ class Steps {
     return sendCard(typed, (invite) => this.#useInvite(invite));
   }
 
-  /** Signs in by a code that was typed as a name, where everybody would read it. Reports whether it was a code. */
-  async #tryAsCard(name: string): Promise<boolean> {
-    if (!mayBeCardCode(name)) return false;
-    try {
-      await this.#useCard(name);
-      return true;
-    } catch (err) {
-      if (refusedAs(err, "card_code") && !isWrittenAsCardCode(name)) return false;
-      throw err;
-    }
+  /** Acts on a card's code in another field. If tiles would be lost, the card's own step first says so. */
+  async #useStrayCard(typed: string): Promise<void> {
+    return this.#hasAnonymousTiles ? this.#typeCard(typed) : this.#useCard(typed);
   }
 
   /** Acts on a code that was typed outside the dialog. The dialog opens only to correct it, or to ask for more. */
