@@ -24,8 +24,11 @@ const FAULTS = {
 };
 export const FAULT_NAMES = Object.keys(FAULTS);
 
-/** Starts a proxy that behaves until `misbehave` is called. Without `websockets`, it refuses those all the time. */
-export async function startBadProxy({ websockets = true } = {}) {
+/**
+ * Starts a proxy that behaves until `misbehave` is called. Without `websockets`, it refuses those all the time. With
+ * `socketMsMax`, it ends each websocket after that time.
+ */
+export async function startBadProxy({ websockets = true, socketMsMax } = {}) {
   const { hostname: host, port } = new URL(process.env.PLACED_URL);
   const tunnels = new Set(); // each is the pair of sockets of a websocket
   let faultOf = () => undefined;
@@ -52,6 +55,7 @@ export async function startBadProxy({ websockets = true } = {}) {
       const headers = Object.entries(req.headers).map(([name, value]) => `${name}: ${value}\r\n`);
       node.write(`GET ${req.url} HTTP/1.1\r\n${headers.join("")}\r\n`);
       browser.on("close", () => node.destroy());
+      if (socketMsMax !== undefined) setTimeout(() => browser.destroy(), socketMsMax).unref();
       if (interrupt !== undefined) return node.once("data", (handshake) => browser.write(handshake, interrupt));
       tunnels.add([browser.pipe(node).pipe(browser), node]);
     });

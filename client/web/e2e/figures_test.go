@@ -9,3 +9,8 @@ import "testing"
 func TestFigures(t *testing.T) {
 	runScript(t, startServer(t, 0), "figures.mjs", t.ArtifactDir())
 }
+
+// TestFiguresBehindABalancer prints how much of the time pages are live if every websocket ends after 30 s.
+func TestFiguresBehindABalancer(t *testing.T) {
+	runScript(t, startServer(t, 0), "figures-balancer.mjs", t.ArtifactDir())
+}
