@@ -9,9 +9,7 @@ import { browserClock } from "./clock.ts";
 import { Flashes, FLASH_STEP_MS } from "./flashes.ts";
 import { Heat } from "./heat.ts";
 import type { Layers, MinimapLayer } from "./layers/index.ts";
-import {
-  drawFlashes, drawGrid, drawPins, drawPlayerTiles, drawRipple, inView, RIPPLE_MS, showsGrid,
-} from "./decorations.ts";
+import { drawFlashes, drawGrid, drawPlayerTiles, inView, RIPPLE_MS, showsGrid } from "./decorations.ts";
 import { Mirror } from "./mirror.ts";
 import { SECTOR_SIZE, Sectors, sectorsWith, reductionFor, type Reduction } from "./sectors.ts";
 import { emptyScene, type Scene, type Size } from "./scene.ts";
@@ -143,9 +141,9 @@ export class Painter {
 
   /** Loads the script in layers/ when the scene first needs a layer. It retries until the script has loaded. */
   #loadLayers(): void {
-    const { templates, protectedAreas, rings, overlay, heat, symbols, map } = this.#scene;
-    const hasItems = templates.length > 0 || protectedAreas.length > 0 || rings.length > 0;
-    const needed = hasItems || overlay || heat || symbols || map;
+    const { templates, protectedAreas, rings, firstTiles, overlay, heat, symbols, map, painting } = this.#scene;
+    const hasItems = templates.length > 0 || protectedAreas.length > 0 || rings.length > 0 || firstTiles?.length;
+    const needed = hasItems || overlay || heat || symbols || map || painting; // a ripple follows a tile
     if (this.#layersRequested || !needed) return;
     this.#layersRequested = true;
     const retryLater = () => browserClock.after(LAYERS_RETRY_MS, () => {
@@ -215,7 +213,7 @@ export class Painter {
   }
 
   #draw(nowMs: number): void {
-    const { board, theme, viewport } = this.#scene;
+    const { board, theme } = this.#scene;
     const ctx = this.#ctx;
     ctx.fillStyle = theme.backdrop;
     ctx.fillRect(0, 0, this.#canvas.width, this.#canvas.height);
@@ -226,7 +224,6 @@ export class Painter {
     ctx.restore();
     if (!this.#ready) return;
     this.#layers?.drawOutlines();
-    drawPins(ctx, viewport, this.#scene);
     if (this.#snapshot === null) this.#drawJustPlaced();
     drawPlayerTiles(ctx, this.#scene);
     this.#layers?.drawOverMarks(); // the ring around a template's next tile
@@ -284,7 +281,7 @@ export class Painter {
     const ageMs = nowMs - this.#placedMs;
     const rippling = ageMs < RIPPLE_MS;
     drawFlashes(this.#ctx, this.#scene.viewport, flashes, nowMs);
-    if (rippling) drawRipple(this.#ctx, this.#scene, ageMs);
+    if (rippling) this.#layers?.drawRipple(ageMs);
     this.#cancelFade();
     if (rippling && !this.#scene.reducedMotion) {
       this.#requestFrame();

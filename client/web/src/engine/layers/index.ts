@@ -1,4 +1,5 @@
-// The layers that many visitors never need: the minimap, the heat map, templates, symbols, protected areas and rings.
+// The layers that many visitors never need: the minimap, the heat map, templates, symbols, protected areas, rings,
+// pins and ripples.
 //
 // This folder is built as a separate script, which the painter loads on first use.
 
@@ -6,7 +7,7 @@ import { ZOOM_AIM } from "../camera.ts";
 import { contextOf, createCanvas, onGraphicsReset, type AnyCanvas, type Context2D } from "../canvas.ts";
 import { browserClock } from "../clock.ts";
 import { HEAT_CELL, type Heat } from "../heat.ts";
-import { drawRings, drawSymbols } from "../decorations.ts";
+import { drawPins, drawRings, drawRipple, drawSymbols } from "../decorations.ts";
 import type { Scene, Size } from "../scene.ts";
 import type { BoardView } from "../snapshot.ts";
 import { HeatLayer } from "./heat-layer.ts";
@@ -72,11 +73,17 @@ export class Layers {
     if (symbols && shrink === 1) drawSymbols(this.#ctx, viewport, board, tiles, colours.light);
   }
 
-  /** Draws the borders of protected areas, and the rings around a player's tiles. They may reach beyond the board. */
+  /** Draws protected areas' borders, the rings around a player's tiles, and pins. They may reach beyond the board. */
   drawOutlines(): void {
     const { viewport, board, rings } = this.#scene;
     this.#protected.draw(this.#ctx, this.#scene);
     drawRings(this.#ctx, viewport, board!, rings);
+    drawPins(this.#ctx, viewport, this.#scene);
+  }
+
+  /** Draws the ripple around the tile that the player has placed ageMs ago. */
+  drawRipple(ageMs: number): void {
+    drawRipple(this.#ctx, this.#scene, ageMs);
   }
 
   /** Draws the ring around a template's next tile. The painter calls this last, after drawPlayerTiles. */
