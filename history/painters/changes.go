@@ -25,11 +25,13 @@ var errTooManyChanges = fmt.Errorf(
 func Changes(
 	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, sinceMs, untilMs int64,
 ) ([]board.TileChange, error) {
-	return changesIf(ctx, st, jobs, rect, func(c board.TileChange) bool { return sinceMs <= c.AtMs && c.AtMs <= untilMs })
+	inPeriod := func(c board.TileChange) bool { return sinceMs <= c.AtMs && c.AtMs <= untilMs }
+	return changesIf(ctx, st, jobs, rect, history.Never, inPeriod)
 }
 
 // ChangesBy is like Changes for some users, but never refuses. The users have equal shares of changesMax,
 // and it leaves out the placements beyond a user's share.
+// If the period ends in a finished event, the clear that has ended that event removes no placement.
 func ChangesBy(
 	ctx context.Context, st history.Reader, jobs []store.Job, users []board.UserID,
 	rect board.Rect, sinceMs, untilMs int64,
@@ -38,7 +40,7 @@ func ChangesBy(
 	for _, user := range users {
 		room[user] = changesMax / len(users)
 	}
-	return changesIf(ctx, st, jobs, rect, func(c board.TileChange) bool {
+	return changesIf(ctx, st, jobs, rect, eventEndMs(jobs, untilMs), func(c board.TileChange) bool {
 		if room[c.User] == 0 || c.AtMs < sinceMs || c.AtMs > untilMs {
 			return false
 		}
@@ -48,8 +50,10 @@ func ChangesBy(
 }
 
 // changesIf returns the players' public placements in a rectangle for which a condition holds, in time order.
+// It leaves out those that were cleared before endMs.
 func changesIf(
-	ctx context.Context, st history.Reader, jobs []store.Job, rect board.Rect, isWanted func(board.TileChange) bool,
+	ctx context.Context, st history.Reader, jobs []store.Job,
+	rect board.Rect, endMs int64, isWanted func(board.TileChange) bool,
 ) ([]board.TileChange, error) {
 	blocks, err := history.BlocksOf(ctx, st, rect)
 	if err != nil {
@@ -66,7 +70,7 @@ func changesIf(
 			}
 			for i := range commit.Placements {
 				p := &commit.Placements[i]
-				if !rect.Contains(p.Point()) || !isPublicAndUncleared(p, rule) {
+				if !rect.Contains(p.Point()) || !isPublicAndUncleared(p, rule, endMs) {
 					continue
 				}
 				change := board.TileChange{Tile: p.Point(), User: p.User, AtMs: p.AtMs, Colour: p.Colour}
@@ -88,7 +92,7 @@ func changesIf(
 	return changes, nil
 }
 
-// isPublicAndUncleared reports whether a placement is public, and is neither a clear nor removed by one.
-func isPublicAndUncleared(p *board.Placement, rule *history.Rule) bool {
-	return p.Kind != board.KindClear && rule.Public(p) && !rule.Cleared(p.Point(), p.AtMs)
+// isPublicAndUncleared reports whether a placement is public, and is neither a clear nor removed by one before endMs.
+func isPublicAndUncleared(p *board.Placement, rule *history.Rule, endMs int64) bool {
+	return p.Kind != board.KindClear && rule.Public(p) && rule.NextClearMs(p.Point(), p.AtMs) >= endMs
 }

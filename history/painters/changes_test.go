@@ -37,6 +37,25 @@ func TestChangesKnowWhatTheyCover(t *testing.T) {
 	}
 }
 
+// The desk draws what a rollback would take out of an atlas. Its pictures of the live board have no finished event.
+func TestChangesByReachIntoTheFinishedEventOfTheirPeriod(t *testing.T) {
+	f := storetest.NewWriter(t, mem.New())
+	for x, atMs := range []int64{1, 11, 13, 21} {
+		f.Add(board.Placement{User: "ann", Colour: 1, AtMs: atMs}, board.Point{X: x})
+	}
+	jobs := []store.Job{
+		{Number: 1, Rect: wholeBoard, AtMs: 10, Clears: true, EndsEvent: 1},
+		{Number: 2, Rect: wholeBoard, AtMs: 12, Clears: true},
+		{Number: 3, Rect: wholeBoard, AtMs: 20, Clears: true, EndsEvent: 2},
+	}
+	for untilMs, wantMs := range map[int64]int64{9: 1, 19: 13, 29: 21} {
+		got, err := ChangesBy(t.Context(), f.Store, jobs, []board.UserID{"ann"}, wholeBoard, 1, untilMs)
+		if err != nil || len(got) != 1 || got[0].AtMs != wantMs {
+			t.Errorf("until %d: got %+v, %v; want only the placement at %d", untilMs, got, err, wantMs)
+		}
+	}
+}
+
 // A search of a large, painted board must not exhaust the node's memory, least of all if it finds nothing.
 func TestChangesKeepTheTilesOfOnlyOneBlock(t *testing.T) {
 	const bytesMax = 5 << 20 // the tiles of one block take about 1.5 MiB, and there are ten
