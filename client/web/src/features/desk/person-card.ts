@@ -21,6 +21,8 @@ const BOARD_OPACITY = 0.2;
 /** This shade shows white, grey and black tiles. */
 const GROUND = "#a9b6c8";
 
+type Tiles = Pick<PersonPicture, "rect" | "tiles">;
+
 export interface PersonCard {
   readonly id: string;
   readonly box: HTMLInputElement;
@@ -53,9 +55,17 @@ function sharedFrame(people: readonly PersonPicture[]): Rect | undefined {
   return Math.max(all.width, all.height) <= SHARED_FRAME_TILES_MAX ? all : undefined;
 }
 
-/** Draws a person's tiles. The picture shows at least the area shared, if there is one. */
-export function personPicture(desk: Desk, person: Pick<PersonPicture, "rect" | "tiles">, shared?: Rect): HTMLElement {
-  const { rect, tiles } = person;
+/** Draws a person's tiles on the faded board. The picture shows at least the area shared, if there is one. */
+export function personPicture(desk: Desk, person: Tiles, shared?: Rect): HTMLElement {
+  return tilesPicture(desk, person, (ctx, frame) => drawFadedBoard(ctx, desk, frame), shared);
+}
+
+/** Draws tiles of a finished event. The live board says nothing about their surroundings. */
+export const pastPicture = (desk: Desk, tiles: Tiles) => tilesPicture(desk, tiles, () => {});
+
+function tilesPicture(
+  desk: Desk, { rect, tiles }: Tiles, drawGround: (ctx: CanvasRenderingContext2D, frame: Rect) => void, shared?: Rect,
+): HTMLElement {
   if (!rect) return h("i", {}, t("desk.person.noTiles"));
   const frame = padded(shared ?? rect);
   const scale = CANVAS_PIXELS / Math.max(frame.width, frame.height);
@@ -68,7 +78,7 @@ export function personPicture(desk: Desk, person: Pick<PersonPicture, "rect" | "
   }
   const [width, height] = [Math.round(frame.width * scale), Math.round(frame.height * scale)];
   return keepDrawn(h("canvas", { width, height, "aria-hidden": "true" }), (ctx) => {
-    drawFadedBoard(ctx, desk, frame);
+    drawGround(ctx, frame);
     const outlined = size + 2 * OUTLINE_PIXELS;
     for (const { left, top, rgb } of dots) {
       ctx.fillStyle = isDark(rgb) ? "#fff" : "#000";
@@ -82,7 +92,7 @@ export function personPicture(desk: Desk, person: Pick<PersonPicture, "rect" | "
 }
 
 /** Turns placements, the newest first, into the form of a picture. */
-export function pictureOfHistory(items: readonly HistoryItem[]): Pick<PersonPicture, "rect" | "tiles"> {
+export function pictureOfHistory(items: readonly Pick<HistoryItem, "x" | "y" | "colour">[]): Tiles {
   if (items.length === 0) return { tiles: [] };
   const rect = items.map(({ x, y }) => ({ x, y, width: 1, height: 1 })).reduce(union);
   const oldestFirst = [...items].reverse();

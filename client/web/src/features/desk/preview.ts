@@ -41,6 +41,8 @@ export interface Plan extends Result {
   /** The board shows at least this, besides the tiles that would change. */
   readonly view?: Rect;
   readonly summary: readonly Child[];
+  /** The pictures of what finished events would lose. */
+  readonly losses?: Child;
   /** Does it. A rollback returns the ID of its job or removal. A plan without run would change nothing. */
   readonly run: (() => Promise<string | void>) | null;
 }
@@ -98,7 +100,8 @@ export async function openPreview(desk: Desk, preview: Preview): Promise<void> {
     const area = !backdrop && isWholeBoard(desk, plan.area) ? wholeBoard(desk) : plan.area;
     const isNewArea = JSON.stringify(marks.area) !== JSON.stringify(area); // otherwise the camera stays where the moderator has moved it
     marks.area = area;
-    result.replaceChildren(h("div", {}, ...plan.summary, ...eventLines(plan)), pinned ? "" : pictureSwitch.element);
+    const effect = h("div", {}, ...plan.summary, ...eventLines(plan), plan.losses ?? "");
+    result.replaceChildren(effect, pinned ? "" : pictureSwitch.element);
     pictureSwitch.element.hidden = !image;
     const { picture: rect, shrink, repeat } = plan;
     const picture = image && { rect, image };

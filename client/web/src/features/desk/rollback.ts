@@ -2,6 +2,7 @@
 
 import { h, Refused, t } from "../../app.js";
 import type { Job, Painter, Removal, RemovalPlan, RemovalRequest, RollbackPlan } from "../../protocol/api.gen.ts";
+import { atlasLosses } from "./atlas-losses.ts";
 import { BanFields } from "./bans.ts";
 import type { Desk } from "./desk.ts";
 import { fetchFinished } from "./finished-event.ts";
@@ -86,7 +87,8 @@ export function confirmRollbackAll(desk: Desk, scope: Scope, backdrop?: Picture)
 export async function confirmRollback(
   desk: Desk, targets: readonly Target[], scope: Scope, options: RollbackOptions = {},
 ): Promise<void> {
-  const eventStartMs = scope.until_ms ? BEGINNING_MS : ((await fetchFinished(desk)).at(-1)?.end_ms ?? 0) + 1;
+  const finished = await fetchFinished(desk);
+  const eventStartMs = scope.until_ms ? BEGINNING_MS : (finished.at(-1)?.end_ms ?? 0) + 1;
   const earlierEvents = h("input", { type: "checkbox", checked: scope.since_ms === BEGINNING_MS });
   const { network, risky, above = [], below = "", backdrop, onDone } = options;
   const idOf = (target: Target) => target.id ?? target.user;
@@ -114,8 +116,10 @@ export async function confirmRollback(
     const request = { ...where, users: chosen().map(idOf) };
     if (request.users.length === 0) return emptyPlan(where.rect ?? wholeBoard(desk));
     const planned = await (isRemoval() ? planRemoval(desk, request, sanctions) : planJob(desk, request));
+    const affected = isRemoval() ? people.without(players.map(idOf)) : request.users;
+    const losses = await atlasLosses(desk, affected, where, finished, planned.events);
     const { run } = planned;
-    return { ...planned, run: run && (() => run().then(onDone)) };
+    return { ...planned, losses, run: run && (() => run().then(onDone)) };
   };
   const words = (): [string, string] => {
     const all = chosen().length > 0 ? chosen() : targets;
