@@ -60,3 +60,9 @@ export async function endedEvent(desk: Desk): Promise<number | null> {
   if (await awaitsFirstTile(desk, current)) return current - 1;
   return !desk.settings.paused && (await hasAtlas(current)) ? current : null;
 }
+
+/** Reports whether the live board is an event's final picture. That lasts from the closing until the next event. */
+export async function holdsFinalPicture(desk: Desk): Promise<boolean> {
+  const { frozen, paused } = desk.settings;
+  return frozen && !paused && hasAtlas((await fetchFinished(desk)).length + 1);
+}

@@ -2,6 +2,7 @@
 
 import { addTexts, h, t } from "../../app.js";
 import type { Desk } from "../desk/desk.ts";
+import { holdsFinalPicture } from "../desk/finished-event.ts";
 import { hint, type Child } from "../desk/widgets.ts";
 import { loadImage, readImage } from "../templates/picture.ts";
 import templateTexts from "../templates/texts.json";
@@ -40,6 +41,8 @@ async function open(desk: Desk, file: File | undefined): Promise<void> {
   const url = URL.createObjectURL(file);
   desk.notice.replaceChildren();
   try {
+    // A stamp for the next event would spoil this picture, and the start of that event would then clear the stamp.
+    if (await holdsFinalPicture(desk)) return desk.showNotice("bad", t("stamp.final"));
     const image = await loadImage(url);
     const palette = desk.settings.palette.filter((e) => !e.closed).map((e) => ({ ...e, closed: false })); // the server uses no closed colour either
     new StampStep(desk, await readImage(image, palette), image, palette).open();
