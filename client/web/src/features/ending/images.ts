@@ -17,7 +17,7 @@ export type Kind = "picture" | "film" | "souvenir";
 export const archiveURL = (event: number, file = "") => url(`../../archive/${event}/${file}`);
 
 const fetchBlob = async (address: URL, signal: AbortSignal) => (await retrying(() => fetchOK(address), signal)).blob();
-const fetchPicture = (event: number, signal: AbortSignal) => fetchBlob(archiveURL(event, "board.png"), signal);
+export const fetchPicture = (event: number, signal: AbortSignal) => fetchBlob(archiveURL(event, "board.png"), signal);
 
 function fetchFilm(event: number, signal: AbortSignal): Promise<Blob> {
   return fetchBlob(archiveURL(event, "film.gif"), signal).catch((err: unknown) => {
@@ -63,7 +63,8 @@ export function currentMakers(
     const draw: DrawPicture = atlas
       ? drawFromAtlas(event, await createImageBitmap(await fetchPicture(atlas, signal)))
       : (ctx, spot, box) => drawSpot(ctx, session.board, scene, spot, box, event.colours);
-    return makeSouvenir(session, { event, logo: await logoOf(page, event), draw }, signal, describeSouvenir);
+    const subject = { event, logo: await logoOf(page, event), draw, isFromAtlas: atlas !== undefined };
+    return makeSouvenir(session, subject, signal, describeSouvenir);
   };
   const paced = (make: Maker): Maker => async (signal, progress) => {
     await pause(pace.costlyWaitMs(performance.now()));
@@ -76,7 +77,9 @@ export function currentMakers(
 }
 
 /** Loads the event's logo. Once the host has chosen another, only the atlas has it. */
-async function logoOf({ session }: PageParts, { logo_id: id, number }: ShownEvent): Promise<HTMLImageElement | null> {
+export async function logoOf(
+  { session }: PageParts, { logo_id: id, number }: ShownEvent,
+): Promise<HTMLImageElement | null> {
   if (!id || !number || id === session.settings!.logoId) return loadLogo(id);
   const logo = h("img", { src: archiveURL(number, "logo.png").href, alt: "" });
   return logo.decode().then(() => logo, () => null);

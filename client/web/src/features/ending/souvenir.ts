@@ -8,6 +8,7 @@ import type { ClosedEvent } from "../../protocol/api.gen.ts";
 import { chunkOf, type Point } from "../../protocol/grid.ts";
 import { Loader } from "../my-tiles/loader.ts";
 import { extentOf } from "../my-tiles/map.ts";
+import type { OwnTile } from "../my-tiles/tally.ts";
 import { fetchOwnRanks } from "../rankings/server.ts";
 import { boardAddress } from "../share/caption.ts";
 import { pngOf, retrying } from "../share/media.ts";
@@ -35,6 +36,8 @@ interface Subject {
   readonly event: ClosedEvent;
   readonly logo: HTMLImageElement | null;
   readonly draw: DrawPicture;
+  /** The picture comes from the atlas, because the live board no longer has all of it. */
+  readonly isFromAtlas: boolean;
 }
 
 interface Work {
@@ -48,7 +51,7 @@ interface Work {
 export async function makeSouvenir(
   session: RemoteSession, subject: Subject, signal: AbortSignal, describe: (text: string) => void,
 ): Promise<Blob> {
-  const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, subject.event, signal));
+  const work = (await rankedWork(session, signal)) ?? (await workFromHistory(session, subject, signal));
   const group = work.group === undefined ? "" : t("ending.withGroup", { name: work.group });
   describe([...work.figures.map(([value, label]) => `${label}: ${value}`), group].filter(Boolean).join(". "));
   const { event, logo, draw } = subject;
@@ -127,16 +130,28 @@ async function rankedWork(session: RemoteSession, signal: AbortSignal): Promise<
 }
 
 /** Counts as "My tiles" does. A plus marks a count that may be higher, because the history was not read or checked to its end. */
-async function workFromHistory(session: RemoteSession, { area }: ClosedEvent, signal: AbortSignal): Promise<Work> {
+async function workFromHistory(session: RemoteSession, subject: Subject, signal: AbortSignal): Promise<Work> {
+  const { area } = subject.event;
   const size = { width: area.x + area.width, height: area.y + area.height };
   const loader = new Loader(session);
   let tiles = await retrying(() => loader.load(size), signal);
   while (loader.hasMore) tiles = await retrying(() => loader.load(size), signal);
   if (tiles.length === 0) throw new Error(t("ending.noTiles"));
+  if (subject.isFromAtlas) tiles = checkedOnPicture(tiles, subject);
   const standing = tiles.filter((tile) => tile.state === "standing");
   const atLeast = (n: number, more: boolean) => numberText(n) + (more ? "+" : "");
   const unchecked = loader.partial || tiles.some((tile) => tile.state === "unchecked");
   return { figures: [[atLeast(standing.length, unchecked), t("ending.standing")], [atLeast(tiles.length, loader.partial), t("ending.placements")]], standing };
+}
+
+/** Returns the tiles with the states that they have on the event's picture. */
+function checkedOnPicture(tiles: readonly OwnTile[], { event, draw }: Subject): OwnTile[] {
+  const row = h("canvas", { width: tiles.length, height: 1 }).getContext("2d")!;
+  const size = { width: 1, height: 1 };
+  tiles.forEach(({ x, y }, i) => draw(row, { x, y, ...size }, { x: i, y: 0, ...size }));
+  const pixels = new DataView(row.getImageData(0, 0, tiles.length, 1).data.buffer);
+  const stands = (tile: OwnTile, i: number) => pixels.getUint32(4 * i) >>> 8 === event.colours[tile.colour];
+  return tiles.map((tile, i) => ({ ...tile, state: stands(tile, i) ? "standing" : "lost" }));
 }
 
 /** Draws the part of the board around the tiles, dimmed, and the tiles on it. */

@@ -7,11 +7,13 @@ import { linkTo } from "../../page/board/address.ts";
 import type { PageParts } from "../../page/features.ts";
 import { boardChunks } from "../../protocol/grid.ts";
 import { overlap, sentWhole, shownArea } from "../../protocol/settings.ts";
-import { loadLogo } from "../about/attachments.ts";
+import { eventOf, looksSame, type ShownEvent } from "../ending/closed-event.ts";
+import { fetchPicture, logoOf } from "../ending/images.ts";
+import { NodeSources } from "../ending/sources.ts";
 import { openSheet } from "../sheet/sheet.ts";
 import { captionLines } from "./caption.ts";
 import { choices } from "./choices.ts";
-import { makeFilm, makePicture } from "./media.ts";
+import { makeFilm, makePicture, retrying } from "./media.ts";
 import { Preview } from "./preview.ts";
 import { download, saveBoard } from "./save.ts";
 import { spotInView, type Spot } from "./spot.ts";
@@ -28,17 +30,19 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   const scope = followsView ? chunksToFollow({ ...renderer.scene, viewport: camera.viewport }) : renderer.board.scope;
   const followed = (renderer.board.shrink ?? 1) === 1 ? spotInView(camera.viewport, size, scope) : null;
   const wanted = filmOf ?? followed ?? spotInView(camera.viewport, size, boardChunks(size.width, size.height));
-  const spot = wanted && overlap(wanted, shownArea(size));
+  const inView = wanted && overlap(wanted, shownArea(size));
+  const closed = fetchClosedEvent(page);
   const { x, y } = filmOf ? { x: filmOf.x + (filmOf.width >> 1), y: filmOf.y + (filmOf.height >> 1) } : camera.spot;
   const link = linkTo({ ...camera.spot, x, y }, location.href);
   const preview = new Preview("share", link);
   const show = (kind: Kind) => void preview.show(`placed-${x}-${y}`, async (signal, progress) => {
+    const event = (await closed) ?? eventOf(session.settings ?? size);
+    const { area, colours: palette } = renderer.board === session.board ? event : eventOf(size); // or a past board
+    const spot = inView && overlap(inView, area);
     if (spot === null) throw new Error(t("share.tooFar"));
-    const palette = renderer.settings!.palette.map((e) => e.rgb);
     if (kind === "film" && !session.hasBoard) throw new Error(t("error.unreachable"));
-    const { title, logoId } = session.settings ?? size;
-    const lines = captionLines(title, location.href, kind === "film" ? "" : `(${x}, ${y})`);
-    const caption = { logo: await loadLogo(logoId), lines };
+    const lines = captionLines(event.title, location.href, kind === "film" ? "" : `(${x}, ${y})`);
+    const caption = { logo: await logoOf(page, event), lines };
     if (kind === "film") return makeFilm(session, spot, palette, caption, signal, progress);
     return makePicture(renderer.board, renderer.scene, spot, palette, caption);
   });
@@ -48,7 +52,7 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   };
   const save = () => {
     dialog.close();
-    void saveWholeBoard(page);
+    void closed.then((event) => saveWholeBoard(page, event));
   };
   const kinds: Kind[] = ["picture", "film"];
   const first = filmOf ? "film" : "picture";
@@ -65,13 +69,29 @@ export function openShare(page: PageParts, filmOf?: Spot): void {
   show(first);
 }
 
-/** Saves the board on screen, with one pixel for each tile. The page has only a part of a huge live board, so the node draws that. */
-async function saveWholeBoard({ session, stage, ui }: PageParts): Promise<void> {
+/** Returns the event whose final picture the board holds. Returns null if there is none, or if the node is down. */
+async function fetchClosedEvent({ session }: PageParts): Promise<ShownEvent | null> {
+  const hasEnding = "ended" in document.documentElement.dataset; // the feature "ending" sets this attribute
+  if (!hasEnding || session.state.kind !== "live") return null;
+  const sources = new NodeSources(session);
+  const span = await retrying(() => sources.span(), new AbortController().signal).catch(() => null);
+  return span?.closed ? { ...span.closed, number: span.event } : null;
+}
+
+/**
+ * Saves the board on screen, with one pixel for each tile. The page has only a part of a huge live board, so the node
+ * draws that. Once the host has changed a closed board for the next event, the picture comes from the atlas.
+ */
+async function saveWholeBoard({ session, stage, ui }: PageParts, closed: ShownEvent | null): Promise<void> {
   const { board, settings, scene } = stage.renderer;
-  if (board === session.board && !sentWhole(settings!)) return download(url("board.png").href, "board.png");
+  const isLive = board === session.board;
+  const atlas = isLive && closed && !looksSame(closed, eventOf(settings!)) && closed.number;
+  if (isLive && !atlas && !sentWhole(settings!)) return download(url("board.png").href, "board.png");
   const time = new Date(serverNow()).toISOString().slice(0, 19).replaceAll(":", "");
   try {
-    await saveBoard(board, settings!, scene.colours.words, `board-${time}.png`);
+    const name = `board-${time}.png`;
+    if (atlas) download(URL.createObjectURL(await fetchPicture(atlas, new AbortController().signal)), name, true);
+    else await saveBoard(board, settings!, scene.colours.words, name);
     ui.toast(t("share.boardSaved"));
   } catch {
     ui.toast(t("share.boardNotSaved"));
