@@ -392,3 +392,31 @@ func TestPublicExports(t *testing.T) {
 	s.stop()
 	check("--data-dir", dir)
 }
+
+// A host may prepare the next event as soon as the board has closed. The film must still be that of the closed event.
+// A picture shows the board as it is now, on which programs rely.
+func TestTheFilmOfAClosedEventKeepsItsSize(t *testing.T) {
+	const token = "the-admin-token-of-the-desk-tests"
+	t.Setenv("PLACED_ADMIN_TOKEN", token)
+	s := serve(t, "--width", "20", "--height", "10")
+	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: token}}
+	hal := n.staff("Hal", board.RoleHost)
+	n.player("ann").paint(15, 5, 5)
+	wantSize := func(format string, want image.Point) {
+		t.Helper()
+		for source, file := range map[string]string{
+			"the route":   string(hal.desk("GET", "/export?format="+format, "").want(200).body),
+			"the command": runPlaced(t.Context(), "export", "--admin", s.admin, "--format", format).stdout,
+		} {
+			got, _, err := image.DecodeConfig(strings.NewReader(file))
+			if err != nil || image.Pt(got.Width, got.Height) != want {
+				t.Errorf("%s: a %s of %dx%d, %v; want %v", source, format, got.Width, got.Height, err, want)
+			}
+		}
+	}
+	hal.change(`"patch":{"frozen":true,"width":3,"height":30}`).want(200)
+	wantSize("gif", image.Pt(20, 10))
+	wantSize("png", image.Pt(3, 30))
+	hal.change(`"patch":{"frozen":true,"paused":true}`).want(200) // a pause is no closing
+	wantSize("gif", image.Pt(3, 30))
+}

@@ -74,10 +74,11 @@ func (c *ExportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 		return err
 	}
 	defer func() { err = errors.Join(err, src.close()) }()
-	settings, err := src.settings(ctx, config.Span.ToMs)
+	records, err := src.settings(ctx)
 	if err != nil {
 		return terminal.UsageIfInvalid(err)
 	}
+	settings := settingsFor(records, format, config.Span.ToMs)
 	if !isHistory(format) { // a history may include tiles outside the current bounds
 		if (config.Span.Rect == board.Rect{}) {
 			config.Span.Rect = settings.Shown()

@@ -15,10 +15,12 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
+var errNoBoard = errors.New("the store holds no board")
+
 // exportSource is a board to export: a local store or a running node.
 type exportSource interface {
-	// settings returns the settings that were active just before toMs, or the newest if toMs is 0.
-	settings(ctx context.Context, toMs int64) (board.Settings, error)
+	// settings returns all versions of the settings in order, and at least one.
+	settings(ctx context.Context) ([]board.SettingsRecord, error)
 	export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error)
 	times(ctx context.Context) (firstMs, lastMs int64, err error)
 	dots(ctx context.Context, r board.Rect, toMs int64, public bool) iter.Seq2[archive.Dot, error]
@@ -31,27 +33,18 @@ type localSource struct {
 	people *people.Service // has the names and the hidden events; nil until an export needs them
 }
 
-func (l *localSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
+func (l *localSource) settings(ctx context.Context) ([]board.SettingsRecord, error) {
 	records, err := store.ReadSettings(ctx, l.store, 1)
 	if err != nil {
-		return board.Settings{}, err
+		return nil, err
 	}
 	if len(records) == 0 {
-		return board.Settings{}, errors.New("the store holds no board")
+		return nil, errNoBoard
 	}
-	if newest := records[len(records)-1].Settings; newest.State == board.StateLoading {
-		return newest, errors.New("an import of this board is unfinished: finish it before you export")
+	if records[len(records)-1].State == board.StateLoading {
+		return nil, errors.New("an import of this board is unfinished: finish it before you export")
 	}
-	return settingsBefore(records, toMs), nil
-}
-
-// settingsBefore returns the settings that were active just before toMs, or the newest if toMs is 0.
-// A picture of the past uses the size and palette of that time.
-func settingsBefore(records []board.SettingsRecord, toMs int64) board.Settings {
-	if toMs == 0 {
-		return records[len(records)-1].Settings
-	}
-	return history.SettingsAt(records, toMs-1)
+	return records, nil
 }
 
 func (l *localSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
@@ -103,16 +96,12 @@ func (l *localSource) close() error {
 // remoteSource exports through a node's admin listener.
 type remoteSource struct{ admin *client.Admin }
 
-func (r *remoteSource) settings(ctx context.Context, toMs int64) (board.Settings, error) {
-	if toMs == 0 {
-		record, err := r.admin.Settings(ctx)
-		return record.Settings, err
-	}
+func (r *remoteSource) settings(ctx context.Context) ([]board.SettingsRecord, error) {
 	records, err := r.admin.SettingsHistory(ctx)
-	if err != nil || len(records) == 0 {
-		return board.Settings{}, err
+	if err == nil && len(records) == 0 {
+		return nil, errNoBoard
 	}
-	return settingsBefore(records, toMs), nil
+	return records, err
 }
 
 func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.Writer) (archive.ExportReport, error) {
@@ -129,11 +118,7 @@ func (r *remoteSource) export(ctx context.Context, c archive.ExportConfig, w io.
 
 // times scans the whole history for the times of the first and last placements.
 func (r *remoteSource) times(ctx context.Context) (firstMs, lastMs int64, err error) {
-	settings, err := r.settings(ctx, 0)
-	if err != nil {
-		return 0, 0, err
-	}
-	for dot, err := range r.dots(ctx, settings.Bounds(), 0, false) {
+	for dot, err := range r.dots(ctx, board.Everywhere(), 0, false) {
 		if err != nil {
 			return 0, 0, err
 		}

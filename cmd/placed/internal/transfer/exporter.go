@@ -53,7 +53,7 @@ func (e exporter) Export(ctx context.Context, w io.Writer, query operate.ExportQ
 	if err != nil {
 		return 0, err
 	}
-	settings := settingsBefore(records, query.ToMs) // a served board always has settings
+	settings := settingsFor(records, c.Format, query.ToMs) // a served board always has settings
 	c.Palette = settings.Palette
 	if query.Rect != nil {
 		c.Span.Rect = *query.Rect
