@@ -49,10 +49,17 @@ func (g *game) readParties(got, want *lines) {
 	}
 	const format = "a tap on %v adds %s"
 	tile := last(writes).tile
-	type answer struct{ Parties []struct{ Sample []string } }
+	type party struct {
+		Sample  []string
+		SinceMs int64 `json:"since_ms"`
+	}
+	type answer struct{ Parties []party }
 	url := fmt.Sprintf("%s/admin/v1/parties?tile=%d,%d", g.admin.URL, tile.X, tile.Y)
 	if found := decode[answer](must(g.call(g.admin.Token, http.MethodGet, url, nil))).Parties; len(found) > 0 {
 		got.add(format, tile, found[0].Sample[0])
+		if found[0].SinceMs < g.eventStart(forever) { // the desk rolls back from that time
+			got.add("the party on %v reaches into a finished event", tile)
+		}
 	}
 	if painter := g.shown(tile, forever).player; painter != nil && slices.Contains(g.visibleTiles(), tile) {
 		want.add(format, tile, painter.name)

@@ -24,6 +24,8 @@ var scenes = []string{
 	"place, set the title, close or open, set the title, resize, look, plan and wait, look, " +
 		"next event, look, next event, set the title, resize, look, correct an event",
 	"found a group, join, place, close or open, follow a group, rename a group",
+	// A clear on the closed board is moderation. A stamp after the start of the next event belongs to that event.
+	"place, close or open, clear, look, undo, look, next event, stamp, look, close or open, place",
 	"stamp, place, join, place, next event, undo, place, remove, look, undo a removal",
 	"set the open area, place, stamp, next event, place, roll back an area",
 
