@@ -11,6 +11,7 @@ import {
   adminApi, api, assertAccessible, check, faults, ignoreFaults, open, paintWork, PHONE, placeAs, RED, sendAs, settings, shot,
   suite, until, WAIT, WHITE,
 } from "./harness.mjs";
+import { fromMenu } from "./panels.mjs";
 import { quickTap } from "./screens.mjs";
 
 const SPOT = { x: 3, y: 4, width: 1, height: 1 };
@@ -20,8 +21,13 @@ let host, ann, page, group;
 /** Presses the desk's button for the picture, and checks that the file shows the first event: 40 x 30 tiles, enlarged. */
 async function assertFirstPicture(button) {
   const [download] = await Promise.all([host.waitForEvent("download"), button.tap()]);
+  assert.deepEqual([download.suggestedFilename(), ...(await sizeOf(download))], ["event-1.png", 2000, 1500]);
+}
+
+/** Returns the width and the height of a downloaded PNG. */
+async function sizeOf(download) {
   const png = await buffer(await download.createReadStream());
-  assert.deepEqual([download.suggestedFilename(), png.readUInt32BE(16), png.readUInt32BE(20)], ["event-1.png", 2000, 1500]);
+  return [png.readUInt32BE(16), png.readUInt32BE(20)];
 }
 
 /** Waits until a page's ending shows an image of this size. */
@@ -29,6 +35,14 @@ const waitImage = (guest, size) => guest.waitForFunction((want) => {
   const image = document.getElementById("ending-image");
   return `${image?.naturalWidth}x${image?.naturalHeight}` === want;
 }, size, WAIT);
+
+/** Offers the desk a picture to stamp. */
+async function chooseStamp() {
+  await tab(host, "event");
+  await section(host, "Stamp a picture");
+  const file = { name: "logo.png", mimeType: "image/png", buffer: await host.screenshot() };
+  await host.locator("#desk [type=file]").setInputFiles(file);
+}
 
 check("the host ends the painting", async () => {
   await adminApi("settings", "PUT", { base: (await adminApi("settings", "GET")).version, patch: { width: 40, height: 30, title: TITLE } });
@@ -67,11 +81,38 @@ check("a title and a size for the next event change neither the ending nor the d
   assert.ok((await ann.textContent("#ending-thanks")).startsWith(TITLE));
   await ann.check("#ending-souvenir");
   await waitImage(ann, "1080x1350");
+  assert.match(await ann.getAttribute("#ending-image", "alt"), /Still standing: 4\. /);
   await shot(ann, "souvenir-of-smaller-board");
+  ignoreFaults(/503/);
+});
+
+check("nor do they change what players share", async () => {
+  await settings({ width: 80, height: 30 });
+  await ann.keyboard.press("Escape");
+  await ann.evaluate(() => {
+    const { fillText } = CanvasRenderingContext2D.prototype;
+    window.captions = [];
+    CanvasRenderingContext2D.prototype.fillText = function (text, ...rest) {
+      window.captions.push(text);
+      fillText.call(this, text, ...rest);
+    };
+  });
+  await fromMenu(ann, "#share-open");
+  await ann.waitForSelector("#share-image[src]");
+  assert.ok((await ann.evaluate(() => window.captions)).includes(TITLE));
+  await shot(ann, "share-after-closing");
+  const [download] = await Promise.all([ann.waitForEvent("download"), ann.tap("#save-png")]);
+  assert.deepEqual(await sizeOf(download), [2000, 1500]);
   await closePages("ann");
   await assertFirstPicture(host.getByRole("button", { name: "Picture (PNG)" }));
   await settings({ width: 40, height: 30 });
   ignoreFaults(/503/);
+});
+
+check("the desk puts no stamp on the final picture", async () => {
+  await chooseStamp();
+  await waitVisible(host, "this picture is final. Start the next event");
+  await checkDesk(host, "stamp-after-closing");
 });
 
 check("the host starts the next event", async () => {
@@ -106,6 +147,9 @@ check("until the next event opens, it cannot end, and the picture is that of the
   await press(host, "Skip the guide");
   await section(host, "Downloads");
   await assertFirstPicture(host.getByRole("button", { name: "Picture (PNG)" }));
+  await chooseStamp();
+  await waitVisible(host, "Position the picture");
+  await press(host, "Cancel");
   await section(host, "Next event");
 });
 
@@ -205,13 +249,14 @@ check("a copy of that page works without the node, in the visitor's language", a
   rmSync(folder, { recursive: true });
 });
 
-/** Waits until the desk's layer above the board has a colour, or no longer has it. */
-const waitOverlay = (colour, present = true) => host.waitForFunction(([want, isWanted]) => {
-  const canvas = document.querySelector(".desk-overlay");
+/** Waits until a canvas of the desk has a colour, or no longer has it. */
+const waitColour = (selector, colour, present = true) => host.waitForFunction(([where, want, isWanted]) => {
+  const canvas = document.querySelector(where);
   const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
   const [r, g, b] = want.split(",").map(Number);
   return data.some((red, i) => i % 4 === 0 && red === r && data[i + 1] === g && data[i + 2] === b) === isWanted;
-}, [colour, present], { ...WAIT, polling: 200 });
+}, [selector, colour, present], { ...WAIT, polling: 200 });
+const waitOverlay = (colour, present) => waitColour(".desk-overlay", colour, present);
 
 check("the host renames, hides and cleans the finished event, although the board is smaller now", async () => {
   const totals = () => fetch(new URL("totals.json", page.url()));
@@ -283,5 +328,20 @@ check("a rollback of the last 30 minutes leaves the finished event alone, unless
   assert.doesNotMatch(await host.innerText("#desk"), /Finished events that change/);
   await host.getByLabel("Include their tiles in finished events").check();
   await waitVisible(host, "Finished events that change: 2. Placements affected in their atlases: 1.");
+  await waitVisible(host, "Event 2", ".desk-losses figure");
+  await waitColour(".desk-losses canvas", RED);
   await checkDesk(host, "rollback-with-finished-events");
+  await press(host, "Cancel");
+});
+
+check("a removal that starts from a report leaves the finished event alone", async () => {
+  const { token } = await api("/api/login/cy", { method: "POST" });
+  await sendAs(token, "POST", "reports", { x: 1, y: 1, reason: "picture" });
+  await tab(host, "reports");
+  await host.locator(".desk-report").getByRole("button").first().tap();
+  await host.locator(".desk-party").getByRole("checkbox").check();
+  await host.locator(".desk-pinned").getByRole("checkbox").check(); // a ban, which covers the whole board
+  await waitVisible(host, "Whole board", ".desk-preview");
+  await waitVisible(host, "1 placement will be hidden");
+  assert.doesNotMatch(await host.innerText("#desk"), /Finished events that change/);
 });
