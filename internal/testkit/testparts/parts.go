@@ -26,6 +26,7 @@ var parts = []part{
 		"store/cassandra/unknown_outcome_test.go",
 		"TestClusterInAStorm",
 		"TestNamesInACluster",
+		"TestRepeatedRequestsInACluster",
 		"TestOpenChecksReplication", // its keyspace without a quorum would stop the restores of defaultPart
 	}},
 	{"journeys", []string{
