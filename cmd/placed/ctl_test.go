@@ -21,7 +21,7 @@ func TestStatusIsDocumented(t *testing.T) {
 	if !ok {
 		t.Fatal("docs/monitoring.md has no table of the fields of status")
 	}
-	for _, row := range strings.Split(table, "\n")[2:] {
+	for _, row := range strings.Split(strings.TrimSpace(table), "\n")[2:] {
 		names, _, _ := strings.Cut(strings.TrimPrefix(row, "| "), " |")
 		for name := range strings.SplitSeq(names, ", ") {
 			if _, ok := fields[name]; !ok {
