@@ -15,7 +15,7 @@ import (
 
 // mutantPatches are the changes to the product's code. They call testdata/mutants, or test the variable mutant.
 var mutantPatches = []struct{ file, old, new string }{
-	{"cmd/placed/serve.go", "\tdeps.Log = log", "\tdeps.Log, deps.WrapStore = log, mutantStore"},
+	{"cmd/placed/internal/serve/serve.go", "\tdeps.Log = log", "\tdeps.Log, deps.WrapStore = log, mutantStore"},
 	{"actors/shard/outbox.go", "\treturn s.unconfirmed < UnconfirmedMax &&", "\treturn IgnoreRoom || s.unconfirmed < UnconfirmedMax &&"},
 	{"actors/feed/feed.go", "c := f.ensureChunk(t.Chunk)", "c := f.ensureChunk(t.Chunk); if IgnoreGaps { c.received = max(c.received, t.Sequence-1) }"},
 	{"store/cassandra/host_policy.go", "if !a.comesLast(", `if mutant == "no-avoiding" || !a.comesLast(`},
@@ -46,11 +46,11 @@ func writeOverlay(dir string) (string, error) {
 	}
 	mutants := filepath.Join(root, "system_test", "testdata", "mutants")
 	replace := map[string]string{
-		filepath.Join(root, "cmd", "placed", "mutant.go"):    filepath.Join(mutants, "store.go"),
-		filepath.Join(root, "actors", "shard", "mutant.go"):  filepath.Join(mutants, "shard.go"),
-		filepath.Join(root, "actors", "feed", "mutant.go"):   filepath.Join(mutants, "feed.go"),
-		filepath.Join(root, "store", "migrate", "mutant.go"): filepath.Join(mutants, "migrate.go"),
-		filepath.Join(root, "store", "pebble", "mutant.go"):  filepath.Join(mutants, "disk.go"),
+		filepath.Join(root, "cmd/placed/internal/serve/mutant.go"): filepath.Join(mutants, "store.go"),
+		filepath.Join(root, "actors", "shard", "mutant.go"):        filepath.Join(mutants, "shard.go"),
+		filepath.Join(root, "actors", "feed", "mutant.go"):         filepath.Join(mutants, "feed.go"),
+		filepath.Join(root, "store", "migrate", "mutant.go"):       filepath.Join(mutants, "migrate.go"),
+		filepath.Join(root, "store", "pebble", "mutant.go"):        filepath.Join(mutants, "disk.go"),
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err

@@ -81,7 +81,7 @@ func crossAccessSwitches(t *testing.T, otherStore func(*testing.T) []string) {
 
 func newAccessBoard(t *testing.T, switches accessSwitches, texts map[string]string) *accessBoard {
 	b := &accessBoard{accessSwitches: switches, texts: texts}
-	b.testNode = serve(t, "--width=50", "--height=50", "--cooldown=0s")
+	b.testNode = startServe(t, "--width=50", "--height=50", "--cooldown=0s")
 	b.earlyVisitor = b.signIn("/api/v1/anonymous", "", nil)
 	b.earlyPlayer = b.signIn("/api/login/Early", "", http.Header{"Origin": {b.board}})
 	if b.earlyVisitor.token == "" || b.earlyPlayer.token == "" {
@@ -100,7 +100,7 @@ func newAccessBoard(t *testing.T, switches accessSwitches, texts map[string]stri
 }
 
 func (b *accessBoard) start(dir string, flags ...string) {
-	b.testNode = serve(b.t, slices.Concat([]string{"--data-dir", dir}, strings.Fields(flagsOfMode[b.mode]), flags)...)
+	b.testNode = startServe(b.t, slices.Concat([]string{"--data-dir", dir}, strings.Fields(flagsOfMode[b.mode]), flags)...)
 }
 
 // signIn returns a visitor without a token if the board refuses the request.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 )
 
 // TestTipsEndWhenTheBoardHasAHost fails if a newcomer is left to wonder why a second window has to wait too,
@@ -13,13 +14,13 @@ import (
 func TestTipsEndWhenTheBoardHasAHost(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	first := serveOpen(t, dir)
-	eventually(t, "the tips", func() bool { return strings.Contains(first.stdout.String(), newcomerTips) })
-	first.wantRole(readText(t, filepath.Join(dir, hostLinkFile)), board.RoleHost)
+	eventually(t, "the tips", func() bool { return strings.Contains(first.stdout.String(), serve.NewcomerTips) })
+	first.wantRole(readText(t, filepath.Join(dir, serve.HostLinkFile)), board.RoleHost)
 	first.stop()
 
 	second := serveOpen(t, dir)
 	second.stop()
-	if out := second.stdout.String(); !strings.Contains(out, "Only this machine") || strings.Contains(out, newcomerTips) {
+	if out := second.stdout.String(); !strings.Contains(out, "Only this machine") || strings.Contains(out, serve.NewcomerTips) {
 		t.Errorf("a board with a host printed:\n%s", out)
 	}
 }

@@ -37,7 +37,7 @@ func TestOneArchiveBringsSignInsBack(t *testing.T) {
 	out := t.TempDir()
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("5a", 32))
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	ann := s.login("Ann")
 	archives := map[string]string{"running": filepath.Join(out, "a.tar"), "stopped": filepath.Join(out, "b.tar")}
 	mustRun(t, "backup", archives["running"], "--admin", s.admin)
@@ -52,7 +52,7 @@ func TestOneArchiveBringsSignInsBack(t *testing.T) {
 	archives["redirected"] = redirected.Name()
 	run(t.Context(), []string{"backup", "-"}, redirected, t.Output())
 
-	s = serve(t, "--backup-every=1h", "--backup-dir", out)
+	s = startServe(t, "--backup-every=1h", "--backup-dir", out)
 	eventually(t, "a scheduled archive", func() bool { return backup.NewestScheduled(out) != "" })
 	archives["scheduled"] = backup.NewestScheduled(out)
 	s.stop()
@@ -71,14 +71,14 @@ func TestOneArchiveBringsSignInsBack(t *testing.T) {
 			}
 			t.Setenv("PLACED_DATA_DIR", t.TempDir())
 			mustRun(t, "restore", archive)
-			wantSignedIn(t, serve(t), ann)
+			wantSignedIn(t, startServe(t), ann)
 		})
 	}
 }
 
 // A server's desk hands out archives without the key. Whoever tests or restores one must learn that.
 func TestArchiveWithoutAKeySaysSo(t *testing.T) {
-	archive := tempFile(t, "desk.tar", string(downloadFromDesk(t, serve(t, "--width=20", "--height=20"))))
+	archive := tempFile(t, "desk.tar", string(downloadFromDesk(t, startServe(t, "--width=20", "--height=20"))))
 	wantContains(t, runPlaced(t.Context(), "test-backup", archive).stderr, "has no session key")
 	r := runPlaced(t.Context(), "restore", archive, "--data-dir", t.TempDir())
 	wantContains(t, r.stdout, "copy the board's file session-key")
@@ -90,7 +90,7 @@ func TestOnlyAPartysDeskHandsOutTheKey(t *testing.T) {
 		key := strings.TrimSpace(readText(t, filepath.Join(s.dir, "session-key")))
 		return bytes.Contains(downloadFromDesk(t, s), []byte(key))
 	}
-	if deskHasKey(serve(t, "--width=20", "--height=20")) {
+	if deskHasKey(startServe(t, "--width=20", "--height=20")) {
 		t.Error("the download from a server's desk has the session key")
 	}
 	if party, _ := startParty(t, newParty(t)); !deskHasKey(party) {
@@ -102,20 +102,20 @@ func TestOnlyAPartysDeskHandsOutTheKey(t *testing.T) {
 func TestRestoreKeepsANewerKey(t *testing.T) {
 	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "board.tar")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	serve(t, "--width=20", "--height=20").stop()
+	startServe(t, "--width=20", "--height=20").stop()
 	mustRun(t, "backup", archive)
 	keyFile, newKey := filepath.Join(dir, "session-key"), strings.Repeat("5a", 32)
 	writeText(t, keyFile, newKey)
-	s := serve(t)
+	s := startServe(t)
 	forget := regexp.MustCompile(`--forget-session-key \w+`).FindString(s.mustCtl("status").stdout)
 	s.stop()
-	serve(t, strings.Fields(forget)...).stop()
+	startServe(t, strings.Fields(forget)...).stop()
 
 	r := runPlaced(t.Context(), "restore", archive, "--yes")
 	if r.code != 0 || readText(t, keyFile) != newKey || strings.Contains(r.stdout, "session key") {
 		t.Errorf("the restore has not simply kept the new key: %+v", r)
 	}
-	s = serve(t)
+	s = startServe(t)
 	if status := s.mustCtl("status").stdout; strings.Contains(status, "session key") {
 		t.Errorf("the restored board does not accept the new key: %s", status)
 	}

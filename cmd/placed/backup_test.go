@@ -13,7 +13,7 @@ import (
 // TestBackupAndRestore backs up a running and a stopped node, then restores into an empty directory and over a board.
 // Harmful restores are refused.
 func TestBackupAndRestore(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "300")
+	s := startServe(t, "--width", "200", "--height", "300")
 	dir := t.TempDir()
 	running, stopped := filepath.Join(dir, "running.tar"), filepath.Join(dir, "stopped.tar")
 	wantSuccess := func(r result, words ...string) {
@@ -45,7 +45,7 @@ func TestBackupAndRestore(t *testing.T) {
 	failsWith(t, call("restore", damaged, "--data-dir", fresh, "--yes"), "damaged")
 
 	t.Setenv("PLACED_DATA_DIR", fresh)
-	again := serve(t)
+	again := startServe(t)
 	var history []board.SettingsRecord
 	decode(t, again.ctl("-o", "json", "settings", "history"), &history)
 	if len(history) != 2 || history[1].Why != "restored: moved" || history[1].By != "zoe" || history[1].Height != 300 {
@@ -56,13 +56,13 @@ func TestBackupAndRestore(t *testing.T) {
 
 // TestBoardResetInMemory: a board in memory cannot be backed up, so it cannot be reset.
 func TestBoardResetInMemory(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "200", "--store", "mem")
+	s := startServe(t, "--width", "200", "--height", "200", "--store", "mem")
 	failsWith(t, s.ctl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "x.tar")), "mem", "not reset")
 }
 
 // TestBoardResetKeepsBans resets a running board: bans, unbans and settings stay as they are.
 func TestBoardResetKeepsBans(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	for _, args := range [][]string{{"ban", "eve", "--why", "spam", "--unseen"}, {"ban", "ann", "--unseen"}, {"unban", "ann"}, {"settings", "set", "--cooldown", "7s", "--frozen"}} {
 		s.mustCtl(args...)
 	}

@@ -39,13 +39,13 @@ func serveRestored(t *testing.T, folder string) *testNode {
 	mustRun(t, "restore", folder, "--data-dir", dir)
 	t.Setenv("PLACED_DATA_DIR", dir)
 	defer os.Unsetenv("PLACED_DATA_DIR")
-	return serve(t, backedUpFlags(folder)...)
+	return startServe(t, backedUpFlags(folder)...)
 }
 
 // The copy of a busy board has placements under way. A spare server finishes them, and must still send nothing.
 func TestRehearsalBesideABusyBoard(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
-	live := serve(t, backedUpFlags(folder)...)
+	live := startServe(t, backedUpFlags(folder)...)
 	live.paint("first", 0, 5)
 	id := live.awaitGreenBackup().Board
 	var painters sync.WaitGroup
@@ -92,12 +92,12 @@ func TestRehearsalBesideABusyBoard(t *testing.T) {
 // The old flags no longer match the stored settings, so the trial restore stores them again. That is no change either.
 func TestRehearsalWithFlagsThatAreStored(t *testing.T) {
 	folder, dir := filepath.Join(t.TempDir(), "copy"), filepath.Join(t.TempDir(), "data")
-	live := serve(t, backedUpFlags(folder)...)
+	live := startServe(t, backedUpFlags(folder)...)
 	live.paint("ann", 0, 5)
 	live.stop()
 	mustRun(t, "restore", folder, "--data-dir", dir)
 	t.Setenv("PLACED_DATA_DIR", dir)
-	spare := serve(t, append(backedUpFlags(folder), "--private", "--auth=invite")...)
+	spare := startServe(t, append(backedUpFlags(folder), "--private", "--auth=invite")...)
 	if !spare.awaitGreenBackup().Waiting || !spare.settings("get").Private {
 		t.Error("want a private board that sends nothing")
 	}
@@ -113,7 +113,7 @@ func TestALocationBesideTheBackup(t *testing.T) {
 	const keyLost, subfolder, flag = "is missing", `folder "boards/party" has a backup`, "--backup-passphrase-file"
 	top, passphrase := t.TempDir(), tempFile(t, "passphrase", "a long passphrase for this test")
 	folder := filepath.Join(top, "boards", "party")
-	s := serve(t, append(backedUpFlags(folder), flag, passphrase)...)
+	s := startServe(t, append(backedUpFlags(folder), flag, passphrase)...)
 	s.paint("ann", 0, 5)
 	s.stop()
 	list := func(args ...string) string {
@@ -135,7 +135,7 @@ func TestALocationBesideTheBackup(t *testing.T) {
 func TestASecondBoardIsShownAndDeleted(t *testing.T) {
 	const warning = "the backup also has the board "
 	folder := filepath.Join(t.TempDir(), "copy")
-	live := serve(t, backedUpFlags(folder)...)
+	live := startServe(t, backedUpFlags(folder)...)
 	live.paint("ann", 0, 5)
 	id := live.awaitGreenBackup().Board
 	live.stop()
@@ -143,7 +143,7 @@ func TestASecondBoardIsShownAndDeleted(t *testing.T) {
 	restart := func(s *testNode) *testNode { // a start checks the backup at once
 		s.stop()
 		t.Setenv("PLACED_DATA_DIR", s.dir)
-		s = serve(t, backedUpFlags(folder)...)
+		s = startServe(t, backedUpFlags(folder)...)
 		s.awaitGreenBackup()
 		return s
 	}
@@ -179,7 +179,7 @@ func TestExitCodeSaysIfTheLastChangesAreSafe(t *testing.T) {
 	folder := filepath.Join(disk, "copy")
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	paintAndLoseTheBackup := func(user string, x int) *testNode {
-		s := serve(t, "--width=100", "--height=100", "--backup-to", folder, "--backup-to-every=1h") // only the stop sends
+		s := startServe(t, "--width=100", "--height=100", "--backup-to", folder, "--backup-to-every=1h") // only the stop sends
 		eventually(t, "the end of the first round", func() bool {
 			return strings.Contains(s.mustCtl("status").stdout, sameDiskWarning) && s.backupStatus().Copied
 		})
@@ -207,7 +207,7 @@ func TestExitCodeSaysIfTheLastChangesAreSafe(t *testing.T) {
 
 func TestBackupMayBeTooOld(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
-	s := serve(t, backedUpFlags(folder)...)
+	s := startServe(t, backedUpFlags(folder)...)
 	s.paint("ann", 0, 5)
 	s.stop()
 	for age, tooOld := range map[string]bool{"1ms": true, "1 day": false} {

@@ -10,7 +10,7 @@ import (
 // A scheduled backup can be restored, and placed ctl status reports a failed one. The store mem takes the same path as Cassandra.
 func TestScheduledBackups(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "backups")
-	s := serve(t, "--store", "mem", "--width", "100", "--height", "100", "--backup-every", "1s", "--backup-dir", dir)
+	s := startServe(t, "--store", "mem", "--width", "100", "--height", "100", "--backup-every", "1s", "--backup-dir", dir)
 	var files []string
 	eventually(t, "a backup", func() bool {
 		files, _ = filepath.Glob(filepath.Join(dir, "*.tar"))

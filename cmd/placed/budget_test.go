@@ -46,8 +46,8 @@ func wantTilesOfOneAddress(t *testing.T, s *testNode, want int) {
 // TestBudgetOnAnEdge: the edge has the budget, and another node decides the placements.
 func TestBudgetOnAnEdge(t *testing.T) {
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--store", "mem", "--cooldown", "1h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote, "--data-dir", owner.dir)
+	owner := startServe(t, "--store", "mem", "--cooldown", "1h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote, "--data-dir", owner.dir)
 	wantTilesOfOneAddress(t, edge, 10)
 }
 

@@ -38,7 +38,7 @@ func TestBusyPortCreatesNoBoard(t *testing.T) {
 			t.Fatalf("%v has created a board", busy)
 		}
 	}
-	if got := serve(t, "--data-dir", dir, "--width=30").settings("get").Width; got != 30 {
+	if got := startServe(t, "--data-dir", dir, "--width=30").settings("get").Width; got != 30 {
 		t.Errorf("got the width %d, want 30", got)
 	}
 }

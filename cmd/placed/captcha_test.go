@@ -18,10 +18,10 @@ func TestCaptchaOnEdges(t *testing.T) {
 	t.Setenv("PLACED_CAPTCHA_ORIGIN", provider.URL)
 	keys := []string{"--captcha-site-key", testcaptcha.SiteKey, "--captcha-secret-file", tempFile(t, "secret", testcaptcha.Secret+"\r\n")}
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	owner := serve(t, slices.Concat(keys, []string{"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote})...)
+	owner := startServe(t, slices.Concat(keys, []string{"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote})...)
 	owner.mustCtl("settings", "set", "--captcha")
 	t.Setenv("PLACED_DATA_DIR", "")
-	edge, keyless := serve(t, slices.Concat(keys, []string{"--edge-of", remote})...), serve(t, "--edge-of", remote)
+	edge, keyless := startServe(t, slices.Concat(keys, []string{"--edge-of", remote})...), startServe(t, "--edge-of", remote)
 	join := func(node *testNode, token string) int {
 		newcomer := visitor{t: t, url: node.board, header: http.Header{"Placed-Captcha": {token}}}
 		return newcomer.send("POST", "/api/v1/anonymous", "").status
@@ -55,7 +55,7 @@ func TestCaptchaFlags(t *testing.T) {
 		{"site", "secret", "https://localhost/v0", "is not of the form"},
 		{"site", "secret", "http://captcha.invalid", "must begin with https://"},
 	} {
-		t.Setenv(captchaSecretVariable, c.secret)
+		t.Setenv("PLACED_CAPTCHA_SECRET", c.secret)
 		flags := []string{"--data-dir", t.TempDir(), "--captcha-site-key=" + c.siteKey, "--captcha-origin", c.origin}
 		wantExit(t, runPlaced(canceled(t), slices.Concat(freePorts, flags)...), 2, c.want)
 	}

@@ -15,8 +15,8 @@ import (
 func TestClassRulesHoldOnAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width=50", "--height=50", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote)
+	owner := startServe(t, "--width=50", "--height=50", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote)
 	jar, _ := cookiejar.New(nil)
 	post := func(s *testNode, path string) string {
 		_, body := testrequest.Do(t, &http.Client{Jar: jar}, "POST", s.board+path, "", "Origin: "+s.board)

@@ -12,19 +12,20 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 )
 
 // serveFirstNode starts a node that others can join.
 func serveFirstNode(t *testing.T, keyspace []string, flags ...string) *testNode {
 	const cluster = "--create-schema --cluster-host=127.0.0.1 --gossip-listen=127.0.0.1:0 --remote-listen=127.0.0.1:0"
-	return serve(t, slices.Concat(keyspace, strings.Fields(cluster), flags)...)
+	return startServe(t, slices.Concat(keyspace, strings.Fields(cluster), flags)...)
 }
 
 // serveNextNode runs the node's join command, followed by the flags.
 func (s *testNode) serveNextNode(flags ...string) *testNode {
 	line, _, _ := strings.Cut(readText(s.t, filepath.Join(s.dir, datadir.JoinCommandFile)), "\n")
 	words := strings.Fields(line)
-	secret := tempFile(s.t, "secret", strings.TrimPrefix(words[0], joinSecretVariable+"="))
+	secret := tempFile(s.t, "secret", strings.TrimPrefix(words[0], serve.JoinSecretVariable+"="))
 	return startPlaced(s.t, slices.Concat(words[2:], flags, []string{"--join-secret-file", secret})...)
 }
 

@@ -20,7 +20,7 @@ import (
 func TestLoseTheServer(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
 	flags := []string{"--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder, "--backup-to-every=1h"}
-	lost := serve(t, flags...)
+	lost := startServe(t, flags...)
 	eventually(t, "the end of the first round", func() bool { return strings.Contains(lost.mustCtl("status").stdout, sameDiskWarning) })
 	ann := lost.login("Ann")
 	place(t, ann, client.PostRequest{X: 0, Y: 0, Colour: 5})
@@ -40,12 +40,12 @@ func TestLoseTheServer(t *testing.T) {
 
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	wantExit(t, tryToServe(t, flags...), 2, "placed restore "+folder)
-	serve(t).stop() // makes an empty board with other keys
+	startServe(t).stop() // makes an empty board with other keys
 	failsWith(t, runPlaced(t.Context(), "restore", folder, "--at", "2 days ago"))
 	wantContains(t, runPlaced(t.Context(), "restore", folder, "--list").stdout, report.Epoch)
 	mustRun(t, "restore", folder, "--yes")
 	wantStoredColours(t, 5, 0)
-	s := serve(t, flags...)
+	s := startServe(t, flags...)
 	for _, key := range []string{"session-key", "admin-token", "metrics-token"} {
 		if readText(t, filepath.Join(s.dir, key)) != readText(t, filepath.Join(lost.dir, key)) {
 			t.Errorf("the restore has not brought back %s", key)
@@ -67,8 +67,8 @@ func TestLoseTheServer(t *testing.T) {
 func TestBackupOutageIsShown(t *testing.T) {
 	blocker := tempFile(t, "disk", "a file in the place of a folder")
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
-	serve(t, "--width=20", "--height=20").stop()
-	s := serve(t, "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
+	startServe(t, "--width=20", "--height=20").stop()
+	s := startServe(t, "--backup-to", filepath.Join(blocker, "copy"), "--backup-to-every=1s")
 	eventually(t, "a failure", func() bool { return s.backupStatus().Error != "" && !s.backupStatus().Copied })
 	if err := os.Remove(blocker); err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestPlacementsDoNotWaitForTheBucket(t *testing.T) {
 	for name, value := range tests3.Env(service.URL) {
 		t.Setenv(name, value)
 	}
-	s := serve(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", tests3.Location)
+	s := startServe(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", tests3.Location)
 	eventually(t, "an upload", func() bool { return len(held) > 0 })
 	ann := s.login("Ann")
 	for x := range 20 {
@@ -118,7 +118,7 @@ func TestOnlyAPublicBoardMissesItsBackup(t *testing.T) {
 		"--public-url https://board.example":     true,
 		"--trusted-proxies ::1 --backup-to none": false,
 	} {
-		s := serve(t, append(strings.Fields(flags), "--width=20", "--height=20")...)
+		s := startServe(t, append(strings.Fields(flags), "--width=20", "--height=20")...)
 		if got := s.mustCtl("status").stdout; strings.Contains(got, noBackupWarning) != want {
 			t.Errorf("%q: got %s, want a warning: %t", flags, got, want)
 		}

@@ -19,7 +19,7 @@ import (
 // TestReleasedJSON: scripts that read what placed prints with -o json still find their fields.
 // It runs every command that has this flag.
 func TestReleasedJSON(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
+	s := startServe(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--auth", "invite")
 	r := &recorder{s: s}
 	link := r.run("invite create", "2", "--valid-for", "24h", "--why", "guests").([]any)[0].(map[string]any)["link"].(string)
 	guest := &client.API{URL: s.board}
@@ -99,7 +99,7 @@ func TestReleasedJSON(t *testing.T) {
 	r.run("cluster drain")
 
 	// A board with invites has no room code.
-	r.s = serve(t, "--store", "mem", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
+	r.s = startServe(t, "--store", "mem", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
 	r.s.joinCommand()
 	r.run("cluster join-command")
 	r.run("room new", "--why", "a test")
@@ -128,7 +128,7 @@ func (r *recorder) runContinuousBackup() {
 	t := r.s.t
 	t.Helper()
 	folder := filepath.Join(t.TempDir(), "copy")
-	r.s = serve(t, "--width", "20", "--height", "20", "--backup-to", folder)
+	r.s = startServe(t, "--width", "20", "--height", "20", "--backup-to", folder)
 	eventually(t, "the end of the first round", func() bool {
 		return strings.Contains(r.s.mustCtl("status").stdout, sameDiskWarning)
 	})

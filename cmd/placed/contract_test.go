@@ -78,10 +78,10 @@ func TestReleasedMetrics(t *testing.T) {
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(receiver.Close)
 	t.Setenv("PLACED_WEBHOOKS", `[{"url": "`+receiver.URL+`", "service": "slack"}]`)
-	s := serve(t, "--public-metrics", "--backup-every", "24h", "--backup-to", t.TempDir(),
+	s := startServe(t, "--public-metrics", "--backup-every", "24h", "--backup-to", t.TempDir(),
 		"--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", s.dir) // the edge needs the owner's session key
-	edge := serve(t, "--public-metrics", "--edge-of", remote)
+	edge := startServe(t, "--public-metrics", "--edge-of", remote)
 	player := s.login("ann")
 	if _, err := player.PostPlacement(t.Context(), "one", client.PostRequest{X: 1, Y: 1, Colour: 3}); err != nil {
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func metricLines(text string) []string {
 
 // TestReleasedRoutes: programs that speak HTTP with a node still reach it.
 func TestReleasedRoutes(t *testing.T) {
-	s := serve(t, "--public-metrics")
+	s := startServe(t, "--public-metrics")
 	text := readText(t, contractDir+"routes.txt")
 	document := apidoc.Load(t, "../../docs/openapi.yaml")
 	paths := document.Paths.InMatchingOrder()

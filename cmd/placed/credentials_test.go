@@ -16,7 +16,7 @@ func TestSystemdCredentials(t *testing.T) {
 	t.Setenv("CREDENTIALS_DIRECTORY", dir)
 	t.Setenv("PLACED_TLS_CERT", cert.CertFile)
 	t.Setenv("PLACED_TLS_KEY", "") // counts as unset, and is removed when the test ends
-	if s := serve(t, "--store", "mem"); !strings.HasPrefix(s.board, "https://") {
+	if s := startServe(t, "--store", "mem"); !strings.HasPrefix(s.board, "https://") {
 		t.Errorf("the board is at %s, want https", s.board)
 	}
 }

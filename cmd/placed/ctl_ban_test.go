@@ -12,7 +12,7 @@ import (
 // TestNamesInPaths signs in, bans, unbans and reads the history of players whose names have special characters of URLs.
 func TestNamesInPaths(t *testing.T) {
 	t.Parallel()
-	s := serve(t, "--store", "mem")
+	s := startServe(t, "--store", "mem")
 	for _, name := range []string{
 		".", "..", "...", "/", "//", "/..", "../..", "a/b", "%", "%2e", "%2E%2E", "%2F", "?", "who?why=x", "#", "a b", "+", "a+b", ";", `\`, "..;", "&by=eve", ":", "list",
 	} {
@@ -41,7 +41,7 @@ func TestNamesInPaths(t *testing.T) {
 
 // TestBanReason: the user sees the reason, but not the moderators' note. A later ban does not inherit the reason.
 func TestBanReason(t *testing.T) {
-	s := serve(t, "--store", "mem")
+	s := startServe(t, "--store", "mem")
 	api := s.login("ann")
 	ban := func(args ...string) {
 		t.Helper()

@@ -43,7 +43,7 @@ func atTerminal(t *testing.T, typed string, do func()) {
 
 // TestClearNeedsConfirmation: on a terminal, clear needs confirmation or --yes. In a script it needs neither.
 func TestClearNeedsConfirmation(t *testing.T) {
-	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	s := startServe(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	paintTile := func() {
 		t.Helper()
 		s.paint("ann", 0, 2)

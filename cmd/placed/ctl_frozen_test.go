@@ -17,7 +17,7 @@ var suggestedCommand = regexp.MustCompile(`(?m)placed (ctl .*)$`)
 
 // TestFreezingNamesThePlannedOpening: an emergency freeze names the opening that would end it, and the command that it prints cancels that.
 func TestFreezingNamesThePlannedOpening(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	for name, plan := range map[string][]string{
 		"an evening with a pause":                   {"set", "--frozen-from", "+1h", "--frozen-until", "+2h", "--why", "supper"},
 		"an opening that also changes the cooldown": {"plan", "add", "--at", "+2h", "--no-frozen", "--cooldown", "9s", "--why", "supper"},
@@ -59,7 +59,7 @@ func TestFreezingNamesThePlannedOpening(t *testing.T) {
 
 // A switch with the value false turns its setting off. Ignoring it would leave a board closed that the operator has opened.
 func TestSwitchesTakeFalse(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	for _, flag := range []string{"--paused", "--frozen"} {
 		if on, off := s.settings("set", flag), s.settings("set", "--frozen=false", "--announcement", "hi"); !on.Frozen || off.Frozen || off.Paused {
 			t.Errorf("%s: frozen is %t, then with --frozen=false %t (paused %t)", flag, on.Frozen, off.Frozen, off.Paused)
@@ -78,7 +78,7 @@ func TestSwitchesTakeFalse(t *testing.T) {
 // TestProtectOneArea adds and removes areas, also by many operators at once.
 func TestProtectOneArea(t *testing.T) {
 	t.Parallel()
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	areas := func() string {
 		var texts []string
 		for _, r := range s.settings("get").Protected {
@@ -119,7 +119,7 @@ func TestProtectOneArea(t *testing.T) {
 }
 
 func TestOperatorsPauseOrClose(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	for _, flag := range []string{"--paused", "--frozen", "--paused", "--no-frozen"} {
 		r := s.settings("set", flag)
 		if r.Frozen != (flag != "--no-frozen") || r.Paused != (flag == "--paused") {
@@ -130,7 +130,7 @@ func TestOperatorsPauseOrClose(t *testing.T) {
 
 // TestPlannedClosingReachesClients: a planned closing reaches open sessions, new ones and the configuration. Removing it reaches them too.
 func TestPlannedClosingReachesClients(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	before, err := client.Dial(t.Context(), s.board, client.Options{})
 	if err != nil {
 		t.Fatal(err)

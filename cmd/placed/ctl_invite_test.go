@@ -25,7 +25,7 @@ import (
 func serveInviteOnly(t *testing.T, dir string) *testNode {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
-	return serve(t, "--width", "100", "--height", "100", "--cooldown", "0s", "--auth", "invite")
+	return startServe(t, "--width", "100", "--height", "100", "--cooldown", "0s", "--auth", "invite")
 }
 
 // TestInvites creates links and uses them on several devices. It checks invalid links, a revocation during a session, and a restart.
@@ -275,6 +275,6 @@ func TestInviteUsage(t *testing.T) {
 	if s.ctlJSON(&created, "invite", "list"); len(created) != 0 {
 		t.Errorf("%d invites were made", len(created))
 	}
-	proxied := serve(t, "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
+	proxied := startServe(t, "--auth", "proxy", "--trusted-proxies", "127.0.0.1", "--store", "mem", "--width", "100", "--height", "100")
 	failsWith(t, proxied.ctl("invite", "create", "3"), "--auth=invite")
 }

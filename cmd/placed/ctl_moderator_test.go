@@ -9,13 +9,14 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 )
 
 // serveOpen starts an open board on which this machine counts as remote.
 func serveOpen(t *testing.T, dir string) *testNode {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", dir)
-	return serve(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
+	return startServe(t, "--width", "100", "--height", "100", "--unlimited", "192.0.2.1")
 }
 
 // elsewhere is a client behind a proxy that the node does not trust, so the node cannot tell its address.
@@ -45,7 +46,7 @@ func (s *testNode) wantRole(link string, want board.Role) {
 func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 	dir, archive := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
 	s := serveOpen(t, dir)
-	hostLink := readText(t, filepath.Join(dir, hostLinkFile))
+	hostLink := readText(t, filepath.Join(dir, serve.HostLinkFile))
 	var ada client.Invitation
 	s.ctlJSON(&ada, "moderator", "add", "Ada")
 	s.wantRole(ada.Link, board.RoleModerator)
@@ -65,7 +66,7 @@ func TestRolesAndNamesOutliveRestoreAndReset(t *testing.T) {
 		if _, err := (&client.API{URL: s.board, HTTPClient: elsewhere}).Login(t.Context(), "Ann"); statusOf(err) != http.StatusConflict {
 			t.Errorf("Ann's name is free: %v", err)
 		}
-		if _, err := os.Stat(filepath.Join(dir, hostLinkFile)); err == nil {
+		if _, err := os.Stat(filepath.Join(dir, serve.HostLinkFile)); err == nil {
 			t.Error("the board offers a new host link")
 		}
 	}

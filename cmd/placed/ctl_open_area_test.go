@@ -10,7 +10,7 @@ import (
 
 // An operator opens a part of the board, plans the rest, and is told about each mistake.
 func TestOpenAreaFromTheCommandLine(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	picture := filepath.Join(t.TempDir(), "board.png")
 	for _, c := range []struct {
 		command string

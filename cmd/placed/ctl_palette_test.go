@@ -9,7 +9,7 @@ import (
 // A palette file must not repaint people's drawings by surprise. Other palettes need no confirmation.
 func TestPaletteFileAsksBeforeItRepaints(t *testing.T) {
 	palette := func(colours string) string { return "--palette-file=" + tempFile(t, "palette.txt", colours) }
-	s := serve(t, "--width=20", "--height=20", palette("#FFFFFF\n#000000\n"))
+	s := startServe(t, "--width=20", "--height=20", palette("#FFFFFF\n#000000\n"))
 	red, blue := palette("#FFFFFF\n#FF0000\n"), palette("#FFFFFF\n#0000FF\n#00FF00\n")
 	wantExit(t, s.ctl("settings", "plan", "add", "--at=2h", red), 2, "repaints", "--yes")
 	s.mustCtl("settings", "set", red) // the board is empty

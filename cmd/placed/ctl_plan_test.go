@@ -15,7 +15,7 @@ import (
 func TestPlan(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	args := []string{"--width", "200", "--height", "200"}
-	s := serve(t, args...)
+	s := startServe(t, args...)
 	r := s.settings("set", "--frozen-until", "+2h", "--frozen-from", "+3h", "--announcement", "soon", "--announcement-until", "+1h", "--why", "tonight")
 	if !r.Frozen || len(r.Plan) != 2 || r.Plan[0].ID != "2.1" || *r.Plan[0].Patch.Frozen || !*r.Plan[1].Patch.Frozen ||
 		r.AnnouncementUntilMs == 0 || r.Plan[0].Why != "tonight" || r.Plan[0].By == "" {
@@ -50,7 +50,7 @@ func TestPlan(t *testing.T) {
 	dueMs := s.planSoon("--cooldown", "88s").Plan[0].AtMs
 	s.stop()
 	eventually(t, "the change to become due", func() bool { return time.Now().UnixMilli() > dueMs })
-	s = serve(t, args...)
+	s = startServe(t, args...)
 	eventually(t, "the overdue change to apply", func() bool { return s.settings("get").CooldownMs == 88_000 })
 	if r := s.settings("get"); len(r.Plan) != 2 || !strings.HasPrefix(r.Why, "planned as ") {
 		t.Errorf("after the restart: got %+v, want the planned change applied and two left", r)
@@ -59,7 +59,7 @@ func TestPlan(t *testing.T) {
 
 // A host cannot cancel the operator's plan to make the board private, not even by starting the next event.
 func TestPlansStayConsistent(t *testing.T) {
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	s.settings("plan", "add", "--at=+1h", "--private", "--cooldown=1s")
 	s.settings("plan", "add", "--at=+2h", "--open-area=0,0,15,15")
 	wantExit(t, s.ctl("settings", "set", "--width=14", "--yes"), 2, "cancel it first")
@@ -74,7 +74,7 @@ func TestPlansStayConsistent(t *testing.T) {
 
 // The next event keeps a planned pause and planned defences. No old plan may open or close it.
 func TestNextEventKeepsPlannedDefences(t *testing.T) {
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	s.settings("plan", "add", "--at=+1h", "--paused", "--newcomer-wait=1s", "--title=Night")
 	s.settings("plan", "add", "--at=+2h", "--no-frozen", "--captcha=false")
 	s.settings("plan", "add", "--at=+3h", "--frozen", "--protect=0,0,2,2")
@@ -94,7 +94,7 @@ func TestNextEventKeepsPlannedDefences(t *testing.T) {
 // TestFrozenTimesReplacePlannedOnes: new opening and closing times replace the old ones.
 func TestFrozenTimesReplacePlannedOnes(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	planned := func(args ...string) string {
 		t.Helper()
 		r := s.settings(args...)
@@ -148,7 +148,7 @@ func TestFrozenTimesReplacePlannedOnes(t *testing.T) {
 
 // TestPlanByTimeOfDay plans changes by time of day, and expects output in local time.
 func TestPlanByTimeOfDay(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "200", "--height", "200")
+	s := startServe(t, "--store", "mem", "--width", "200", "--height", "200")
 	start := time.Now()
 	clock := start.Add(-time.Minute) // already past, so it means tomorrow
 	for clock.Hour() == 2 {

@@ -13,7 +13,7 @@ import (
 
 // TestRegionCommands shows the regions of a board, the busiest first, and changes their size.
 func TestRegionCommands(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "300", "--height", "200", "--cooldown", "0s")
+	s := startServe(t, "--store", "mem", "--width", "300", "--height", "200", "--cooldown", "0s")
 	api := s.login("ann")
 	for _, at := range []board.Point{{X: 10, Y: 10}, {X: 250, Y: 150}, {X: 251, Y: 150}, {X: 252, Y: 150}, {X: 150, Y: 50}, {X: 151, Y: 50}} {
 		place(t, api, client.PostRequest{X: at.X, Y: at.Y, Colour: 3})
@@ -61,7 +61,7 @@ func TestRegionCommands(t *testing.T) {
 // TestRegionLayoutCommands splits, merges and moves regions. The layout has a history, and survives a restart.
 func TestRegionLayoutCommands(t *testing.T) {
 	flags := []string{"--data-dir", t.TempDir(), "--width", "400", "--height", "200", "--region-size", "200"}
-	s := serve(t, flags...)
+	s := startServe(t, flags...)
 	change := func(args ...string) (rects []string) {
 		t.Helper()
 		var regions []board.RegionReport
@@ -94,7 +94,7 @@ func TestRegionLayoutCommands(t *testing.T) {
 	wantContains(t, s.ctl("cluster", "balance", "--yes").stdout, "Balancing would not help")
 
 	s.stop()
-	s = serve(t, flags...)
+	s = startServe(t, flags...)
 	want(change("list"), "0 0 {0 0 200 100} false", "2 0 {200 0 200 200} true",
 		"0 1 {0 100 100 100} false", "1 1 {100 100 100 100} false")
 	want(change("move", "399,0", "any"), "2 0 {200 0 200 200} false")

@@ -49,13 +49,13 @@ func (s *testNode) wantRaid(count int, removed bool) {
 func TestRemovalSurvivesARestartAndARestore(t *testing.T) {
 	const count = 120
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	remove := []string{"remove", "--users-from", s.raid(count), "--since", "1h", "--why", "a raid", "--png", filepath.Join(t.TempDir(), "result.png")}
 	wantContains(t, s.mustCtl(remove...).stdout, "120 users would be rolled back", "banned permanently", "120 tiles would change, and 120 placements would leave", "200x200")
 	var removal, again board.Removal
 	s.ctlJSON(&removal, append(remove, "--yes")...)
 	s.stop()
-	s = serve(t)
+	s = startServe(t)
 	s.wantRaid(count, true)
 	if s.ctlJSON(&again, append(remove, "--yes", "--wait")...); again.ID != removal.ID || again.Placed != count {
 		t.Errorf("repeating the request gives %+v, want the removal %s", again, removal.ID)
@@ -68,7 +68,7 @@ func TestRemovalSurvivesARestartAndARestore(t *testing.T) {
 	s.wantRaid(count, false)
 	s.stop()
 	mustRun(t, "restore", archive, "--yes")
-	s = serve(t)
+	s = startServe(t)
 	s.wantRaid(count, false)
 	s.verify()
 }
@@ -76,8 +76,8 @@ func TestRemovalSurvivesARestartAndARestore(t *testing.T) {
 func TestRemovalThroughAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width", "100", "--height", "100", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote)
+	owner := startServe(t, "--width", "100", "--height", "100", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote)
 	var removal board.Removal
 	edge.raid(3)
 	api := &client.API{URL: edge.board}
@@ -101,7 +101,7 @@ func TestRemovalThroughAnEdge(t *testing.T) {
 // An operator must read first that a removal takes most of the board, and must not read it about one troll.
 func TestPreviewWarnsOfALargeRemoval(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	names, picture := s.raid(6), filepath.Join(t.TempDir(), "result.png")
 	s.wantRaid(6, false)
 	for _, command := range [][]string{{"remove", "--users-from", names}, {"rollback", "--rect", "0,0,200,200"}} {

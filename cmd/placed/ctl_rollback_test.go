@@ -33,7 +33,7 @@ func (s *testNode) colours(n int) []board.Colour {
 
 // TestRollbackOfSeveralUsers: repeated --user creates one job, and the job list names all its users.
 func TestRollbackOfSeveralUsers(t *testing.T) {
-	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	s := startServe(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	const mallory = "mallory, esq." // a comma must not split the name
 	colours := map[string]board.Colour{"ann": 2, "eve": 6, mallory: 5}
 	for x, users := range [][]string{{"ann", "eve", mallory}, {"ann", mallory, "eve"}, {"eve", "ann"}} {
@@ -93,7 +93,7 @@ func (s *testNode) checkPublicHistory(x int) {
 
 // TestClearDryRun: a dry run prints how many tiles would change, and changes none.
 func TestClearDryRun(t *testing.T) {
-	s := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
+	s := startServe(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--store", "mem")
 	s.paint("ann", 0, 2)
 	s.paint("ann", 1, 3)
 	s.paint("ann", 2, 3)

@@ -37,7 +37,7 @@ func TestStatusIsDocumented(t *testing.T) {
 
 // TestCtl: every command prints a table for people and JSON for programs, and says in one line what went wrong.
 func TestCtl(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "200", "--store", "mem")
+	s := startServe(t, "--width", "200", "--height", "200", "--store", "mem")
 	picture := filepath.Join(t.TempDir(), "rollback.png")
 	for _, args := range [][]string{
 		{"settings", "get"},

@@ -14,7 +14,7 @@ func TestCtlOverTLS(t *testing.T) {
 	ca := testcert.NewAuthority(t, t.TempDir())
 	cert, key := ca.Sign("node", "localhost") // the certificate does not name 127.0.0.1
 	other := testcert.Written(t, t.TempDir())
-	s := serve(t, "--store", "mem", "--tls-cert", cert, "--tls-key", key)
+	s := startServe(t, "--store", "mem", "--tls-cert", cert, "--tls-key", key)
 	if r := s.ctl("status"); r.code != 0 {
 		t.Errorf("plain HTTP on the operators' listener: got %+v, want exit code 0", r)
 	}
@@ -45,7 +45,7 @@ func TestCtlOverTLS(t *testing.T) {
 	if _, err := os.Stat(archive); err != nil {
 		t.Error(err)
 	}
-	plain := serve(t, "--store", "mem")
+	plain := startServe(t, "--store", "mem")
 	plain.admin = "https" + strings.TrimPrefix(plain.admin, "http")
 	failsWith(t, plain.ctl("status"), "write http://")
 }

@@ -19,7 +19,7 @@ func TestDamagedBoardAdvisesARestore(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "board.tar")
 			t.Setenv("PLACED_DATA_DIR", dir)
-			s := serve(t, "--width=20", "--height=20")
+			s := startServe(t, "--width=20", "--height=20")
 			ann := s.login("Ann")
 			s.stop()
 			mustRun(t, "backup", archive)
@@ -35,7 +35,7 @@ func TestDamagedBoardAdvisesARestore(t *testing.T) {
 				t.Errorf("got the exit code %d, after which systemd would start the node again", r.code)
 			}
 			mustRun(t, "restore", archive, "--yes")
-			wantSignedIn(t, serve(t), ann)
+			wantSignedIn(t, startServe(t), ann)
 		})
 	}
 }

@@ -16,7 +16,9 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
+	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
 	"github.com/placed-board/placed/cmd/placed/internal/democluster"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/lan"
 )
@@ -54,7 +56,7 @@ func detachDemoFromVariables(parser *kong.Kong) error {
 
 // AfterApply is kong's hook after parsing. It decides whether the demo is a cluster, and on which store.
 func (c *demoCommand) AfterApply(parsed *kong.Context) error {
-	given := givenFlags(parsed)
+	given := cmdline.GivenFlags(parsed)
 	if name := firstCassandraFlag(given); name != "" {
 		if given["store"] && c.Store != "cassandra" {
 			return fmt.Errorf("--%s does not go with --store %s: leave out one of them", name, c.Store)
@@ -144,7 +146,7 @@ func surviveClosedTerminal(ctx context.Context) (_ context.Context, stop func())
 }
 
 // parseServe returns the flags of placed serve with these arguments.
-func parseServe(ctx context.Context, s *terminal.Streams, args ...string) (*serveCommand, error) {
+func parseServe(ctx context.Context, s *terminal.Streams, args ...string) (*serve.Command, error) {
 	parser, err := newParser(ctx, s)
 	if err != nil {
 		return nil, err
@@ -153,7 +155,7 @@ func parseServe(ctx context.Context, s *terminal.Streams, args ...string) (*serv
 	if err != nil {
 		return nil, terminal.UsageError(err)
 	}
-	return command.Selected().Target.Addr().Interface().(*serveCommand), nil
+	return command.Selected().Target.Addr().Interface().(*serve.Command), nil
 }
 
 // loopback4 is the address of localhost.

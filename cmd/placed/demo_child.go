@@ -6,6 +6,7 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/democluster"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
@@ -19,7 +20,7 @@ func runDemoChild(ctx context.Context, s *terminal.Streams) error {
 	const anyPort = "127.0.0.1:0"
 	quiet := &terminal.Streams{Out: io.Discard, Err: s.Err}
 	flags, err := parseServe(ctx, quiet,
-		"--store=cassandra", "--data-dir="+link.Setup.Dir, "--backup-to="+noBackup, "--log-level=warn",
+		"--store=cassandra", "--data-dir="+link.Setup.Dir, "--backup-to="+serve.NoBackup, "--log-level=warn",
 		"--listen="+anyPort, "--admin-listen="+anyPort, "--gossip-listen="+anyPort, "--remote-listen="+anyPort,
 		"--trusted-proxies=127.0.0.1", "--drain-notice=1s", "--cassandra-accept-loss",
 	)
@@ -30,9 +31,9 @@ func runDemoChild(ctx context.Context, s *terminal.Streams) error {
 	if link.Setup.Cassandra != nil {
 		flags.Flags = *link.Setup.Cassandra
 	} else {
-		flags.cassandraStandIn = link.Store
+		flags.CassandraStandIn = link.Store
 	}
-	return flags.serve(ctx, quiet, func(n *node.Node) {
+	return flags.Serve(ctx, quiet, func(n *node.Node) {
 		_ = link.ReportListening(ctx, democluster.Addresses{ // it fails only if this process is about to end
 			Players: n.Server().Addr().String(), Operators: n.Server().AdminAddr().String(),
 			Gossip: n.Member().GossipAddress(), Remote: n.Member().Address(),

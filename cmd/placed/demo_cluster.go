@@ -18,6 +18,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
 	"github.com/placed-board/placed/cmd/placed/internal/democluster"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/transport"
 )
@@ -65,7 +66,7 @@ func (c *demoCommand) runCluster(ctx context.Context, s *terminal.Streams) (err 
 }
 
 func listenForDemo(flag, address string) (net.Listener, error) {
-	if err := checkAddress(flag, address); err != nil {
+	if err := serve.CheckAddress(flag, address); err != nil {
 		return nil, err
 	}
 	listener, err := net.Listen("tcp", address)
@@ -136,7 +137,7 @@ func (d *clusterDemo) newCluster() (*democluster.Cluster, error) {
 	rand.Read(secret)
 	return democluster.New(democluster.Config{
 		Command:   []string{program, "demo", "--child"},
-		Env:       []string{"PLACED_ADMIN_TOKEN=" + d.adminToken, joinSecretVariable + "=" + secret.Text()},
+		Env:       []string{"PLACED_ADMIN_TOKEN=" + d.adminToken, serve.JoinSecretVariable + "=" + secret.Text()},
 		Dir:       d.dir,
 		Store:     d.store,
 		Cassandra: d.store.cassandra,

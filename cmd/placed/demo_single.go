@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/auth"
@@ -51,12 +52,12 @@ func (c *demoCommand) serve(ctx context.Context, s *terminal.Streams, onListenin
 	flags, err := parseServe(ctx, quiet,
 		"--data-dir="+c.dir, "--listen="+c.Listen, "--admin-listen="+c.AdminListen,
 		fmt.Sprint("--width=", demo.Width), fmt.Sprint("--height=", demo.Height), "--cooldown=0s",
-		"--trusted-proxies="+proxies, "--log-level=error", "--backup-to="+noBackup,
+		"--trusted-proxies="+proxies, "--log-level=error", "--backup-to="+serve.NoBackup,
 	)
 	if err != nil {
 		return err
 	}
-	return flags.serve(ctx, quiet, onListening)
+	return flags.Serve(ctx, quiet, onListening)
 }
 
 // play starts the simulated players, prints the links, and lets the players paint until ctx ends.

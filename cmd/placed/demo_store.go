@@ -35,7 +35,7 @@ type demoStore struct {
 
 // openStore opens an empty store.
 func (c *demoCommand) openStore(ctx context.Context, s *terminal.Streams) (*demoStore, error) {
-	log := (&logFlags{LogLevel: "error"}).logger(s)
+	log := slog.New(slog.NewTextHandler(s.Err, &slog.HandlerOptions{Level: slog.LevelError}))
 	if c.Store == "cassandra" {
 		return openDemoKeyspace(ctx, c.Flags, log)
 	}

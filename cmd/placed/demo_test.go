@@ -289,7 +289,7 @@ func TestDemoEndsWithItsTerminal(t *testing.T) {
 // TestDemoPlayersCheckTheBoard: the simulated players do not join a board other than the one of their admin token.
 func TestDemoPlayersCheckTheBoard(t *testing.T) {
 	t.Parallel()
-	d, other := startDemo(t), serve(t)
+	d, other := startDemo(t), startServe(t)
 	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	_, err := demo.Start(ctx, other.board, d.operator)

@@ -84,7 +84,7 @@ func TestDeskEnlargesPictures(t *testing.T) {
 func TestDeskDownloadsAndCtl(t *testing.T) {
 	const token = "the-admin-token-of-the-desk-tests"
 	t.Setenv("PLACED_ADMIN_TOKEN", token)
-	s := serve(t, "--width", "100", "--height", "100")
+	s := startServe(t, "--width", "100", "--height", "100")
 	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: token}}
 	hal := n.staff("Hal", board.RoleHost)
 	hal.desk("GET", "/export?format=gif", "").want(409, "nothing to film")

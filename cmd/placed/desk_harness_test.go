@@ -92,7 +92,7 @@ func startDeskNode(t *testing.T, st store.Store, others ...*deskNode) *deskNode 
 	flags := parseServeFlags(t, strings.Join(append(args, freePorts...), " "))
 	flags.DataDir = t.TempDir()
 	log := slog.New(slog.DiscardHandler)
-	config, err := flags.nodeConfig(log)
+	config, err := flags.NodeConfig(log)
 	if err != nil {
 		t.Fatal(err)
 	}

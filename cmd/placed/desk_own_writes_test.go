@@ -55,8 +55,8 @@ func startOwnerWithEdges(t *testing.T) (nodes []*deskNode) {
 	token, remote := strings.Repeat("t", 32), testport.Command.Free(t)
 	t.Setenv("PLACED_ADMIN_TOKEN", token)
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
-	owner := serve(t, "--store=mem", "--cooldown=0", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
-	for _, n := range []*testNode{owner, serve(t, "--edge-of", remote), serve(t, "--edge-of", remote)} {
+	owner := startServe(t, "--store=mem", "--cooldown=0", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	for _, n := range []*testNode{owner, startServe(t, "--edge-of", remote), startServe(t, "--edge-of", remote)} {
 		nodes = append(nodes, &deskNode{t: t, url: n.board, operator: visitor{t: t, url: n.admin, token: token}})
 	}
 	return nodes

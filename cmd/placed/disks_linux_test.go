@@ -14,6 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/internal/testkit/smalldisk"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
@@ -48,20 +49,20 @@ func fillSmallDisk(t *testing.T, dir string) {
 
 // A node whose board is stored elsewhere must start again on a full disk, and take placements.
 func TestStartOnAFullDisk(t *testing.T) {
-	t.Setenv(joinSecretVariable, otherSecret)
+	t.Setenv(serve.JoinSecretVariable, otherSecret)
 	restart := func(t *testing.T, flags []string, added ...string) {
 		disk := mountSmallDisk(t)
 		flags = append(flags, "--data-dir", filepath.Join(disk, "data"))
-		serve(t, flags...).stop()
+		startServe(t, flags...).stop()
 		fillSmallDisk(t, disk)
-		s := serve(t, append(flags, added...)...)
+		s := startServe(t, append(flags, added...)...)
 		place(t, s.login("Ann"), client.PostRequest{X: 1, Y: 1, Colour: 3})
 		eventually(t, "Ann's tile", func() bool { return strings.Contains(s.publicBody("/api/v1/tiles/1/1"), "Ann") })
 	}
 	remote := testport.Command.Free(t)
 	member := []string{"--width=20", "--height=20", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote}
 	t.Run("edge", func(t *testing.T) {
-		serve(t, member...)
+		startServe(t, member...)
 		restart(t, []string{"--edge-of", remote})
 	})
 	t.Run("cassandra", func(t *testing.T) {
@@ -80,7 +81,7 @@ func TestUnmountedBackupShareShowsInTheMetrics(t *testing.T) {
 	unmount := func() { _ = syscall.Unmount(mountPoint, syscall.MNT_DETACH) }
 	mount()
 	t.Cleanup(unmount)
-	s := serve(t, "--width=20", "--height=20", "--public-metrics", "--backup-to", mountPoint, "--backup-to-every=1s")
+	s := startServe(t, "--width=20", "--height=20", "--public-metrics", "--backup-to", mountPoint, "--backup-to-every=1s")
 	awaitMetrics := func(behind, warnings string) {
 		t.Helper()
 		want := regexp.MustCompile(`(?s)backup_behind_seconds ` + behind + `\n.*backup_warnings ` + warnings + `\n`)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
@@ -37,7 +38,7 @@ func TestDomainChangesDefaults(t *testing.T) {
 	}
 }
 
-func parseServeFlags(t *testing.T, args string) serveCommand {
+func parseServeFlags(t *testing.T, args string) serve.Command {
 	t.Helper()
 	parser, err := newParser(t.Context(), terminal.NewStreams(io.Discard, io.Discard))
 	if err != nil {
@@ -47,18 +48,7 @@ func parseServeFlags(t *testing.T, args string) serveCommand {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return parsed.Selected().Target.Interface().(serveCommand)
-}
-
-// TestContainerPorts: with --domain, operators publish either port 8080 or port 443. It only parses.
-func TestContainerPorts(t *testing.T) {
-	containerListen = ":8080"
-	defer func() { containerListen = "" }()
-	for args, want := range map[string]string{"": ":8080,", "--domain a.test": ":8080,:443", "--domain a.test --listen :1": ":1,"} {
-		if s := parseServeFlags(t, args); s.Listen+","+s.secondListen != want {
-			t.Errorf("%q: got %s,%s, want %s", args, s.Listen, s.secondListen, want)
-		}
-	}
+	return parsed.Selected().Target.Interface().(serve.Command)
 }
 
 // domainArgs returns flags that keep a node with --domain on loopback. Its authority and DNS server are a port that never answers.

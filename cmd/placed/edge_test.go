@@ -10,38 +10,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
-
-// TestEdgeFlags: mistakes in the flags are refused before the edge connects to anything.
-func TestEdgeFlags(t *testing.T) {
-	for _, c := range []struct {
-		change func(*serveCommand)
-		want   string // empty: accepted
-	}{
-		{func(*serveCommand) {}, ""},
-		{func(c *serveCommand) { c.EdgeOf = "localhost" }, "not a host and a port"},
-		{func(c *serveCommand) { c.EdgeOf = ":7947" }, "not a host and a port"},
-		{func(c *serveCommand) { c.EdgeOf = "http://localhost:8080" }, "not a host and a port"},
-		{func(c *serveCommand) { c.Store = "cassandra" }, "leave out --store"},
-		{func(c *serveCommand) { c.Auth = "open" }, "to the owner only"},
-		{func(c *serveCommand) { c.Private = new(true) }, "to the owner only"},
-		{func(c *serveCommand) { c.EdgeOf = "owner.invalid:7947" }, "needs the cluster's keys"},
-		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys = "owner.invalid:7947", "keys" }, "needs the cluster's keys"},
-		{func(c *serveCommand) { c.EdgeOf, c.GossipKeys, c.ClusterCert = "owner.invalid:7947", "keys", "cert" }, ""},
-		{func(c *serveCommand) { c.EdgeOf, c.Insecure = "owner.invalid:7947", true }, ""},
-	} {
-		command := serveCommand{Store: "pebble", clusterFlags: clusterFlags{EdgeOf: "localhost:7947"}}
-		c.change(&command)
-		err := command.checkEdge()
-		if terminal.IsUsageError(err) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("--edge-of %s: %v, want %q", command.EdgeOf, err, c.want)
-		}
-	}
-}
 
 // TestEdgeOfAnotherVersion: an edge that would misread its owner's messages exits, and names both versions.
 func TestEdgeOfAnotherVersion(t *testing.T) {
@@ -88,22 +60,6 @@ func TestEdgeStartsBeforeItsOwner(t *testing.T) {
 		}
 	}
 	failsWith(t, runPlaced(ctx, "ctl", "--admin", "http://"+admin, "--data-dir", dir, "status"), "waiting for its owner")
-	serve(t, "--store", "mem", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	startServe(t, "--store", "mem", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	eventually(t, "the edge to be ready", func() bool { return getStatus(url+"/readyz") == http.StatusOK })
-}
-
-func TestTheStoreGetsOnlySpareFiles(t *testing.T) {
-	for fileLimit, want := range map[int]int{0: 0, 20_000: 0, 101_000: 0, 103_000: 1000, 1 << 20: 8000} {
-		if got := spareStoreFiles(100_000, fileLimit); got != want {
-			t.Errorf("%d files leave %d for the store, want %d", fileLimit, got, want)
-		}
-	}
-}
-
-func TestSessionsWithinTheFileLimit(t *testing.T) {
-	for fileLimit, want := range map[int]int{0: 100_000, 1024: 512, 20_000: 19_000, 1 << 20: 100_000} {
-		if got := sessionsWithin(100_000, fileLimit); got != want {
-			t.Errorf("%d files allow %d sessions, want %d", fileLimit, got, want)
-		}
-	}
 }

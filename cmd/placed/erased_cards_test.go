@@ -8,6 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 )
 
 func TestErasedCardsAreInNoArchive(t *testing.T) { checkErasedCardsAreInNoArchive(t) }
@@ -15,7 +16,7 @@ func TestErasedCardsAreInNoArchive(t *testing.T) { checkErasedCardsAreInNoArchiv
 // checkErasedCardsAreInNoArchive gives out a name in every way that has a link. The owners play and moderate, and are
 // erased. Neither a later archive nor the node's log may have their names. flags choose the store.
 func checkErasedCardsAreInNoArchive(t *testing.T, flags ...string) {
-	s := serve(t, append(flags, "--width=20", "--height=20", "--cooldown=0s")...)
+	s := startServe(t, append(flags, "--width=20", "--height=20", "--cooldown=0s")...)
 	list := tempFile(t, "class.txt", "Annika Qwixlist\nBruno Qwixlost\nCleo Stays\n")
 	var cards, unnamed []client.Invitation
 	s.ctlJSON(&cards, "invite", "create", "--names-from", list)
@@ -34,7 +35,7 @@ func checkErasedCardsAreInNoArchive(t *testing.T, flags ...string) {
 		{name: "Dora Qwixchosen", link: unnamed[0].Link},
 		{name: "Emil Qwixvisitor", link: unnamed[1].Link, wasAnonymous: true},
 		{name: "Mo Qwixrole", link: moderator.Link, isStaff: true},
-		{name: "Hal Qwixhost", link: strings.TrimSpace(readText(t, filepath.Join(s.dir, hostLinkFile))), isStaff: true},
+		{name: "Hal Qwixhost", link: strings.TrimSpace(readText(t, filepath.Join(s.dir, serve.HostLinkFile))), isStaff: true},
 	}
 	s.paint("Troll", 19, 5)
 	for x, guest := range guests {

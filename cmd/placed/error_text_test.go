@@ -14,7 +14,7 @@ var internals = regexp.MustCompile(`\b(client|transport|actors|archive|store|boa
 
 // TestErrorsSayWhatToDo makes commands fail against a real node, and checks their messages.
 func TestErrorsSayWhatToDo(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	s.mustCtl("ban", "--unseen", "John Smith")
 	taken := testport.Listen(t)
 	other := filepath.Join(t.TempDir(), "data")

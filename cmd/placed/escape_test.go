@@ -19,7 +19,7 @@ func hasControlCharacters(text string) bool {
 // TestControlCharactersInNotesAreEscaped checks the output for a board whose notes and messages contain escape sequences.
 func TestControlCharactersInNotesAreEscaped(t *testing.T) {
 	const evil = "\x1b]0;owned\x07\u009b2J"
-	s := serve(t, "--width", "100", "--height", "100")
+	s := startServe(t, "--width", "100", "--height", "100")
 	for _, args := range [][]string{
 		{"settings", "set", "--announcement", evil},
 		{"settings", "set", "--why", evil, "--frozen"},

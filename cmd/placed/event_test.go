@@ -37,11 +37,11 @@ func TestEventKeepsItsName(t *testing.T) {
 	const title, escaped = `Club "<b>"`, "Club &#34;&lt;b&gt;&#34;"
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width", "100", "--height", "100", "--title", "First", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	owner := startServe(t, "--width", "100", "--height", "100", "--title", "First", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	// A reset copies names from the partitions in which a replaced logo stays.
 	owner.login("ann")
 	owner.settings("set", "--logo", noisyPNG(t, 1))
-	edge := serve(t, "--edge-of", remote)
+	edge := startServe(t, "--edge-of", remote)
 	wantContains(t, edge.mustCtl("settings", "get").stdout, "First")
 	set := edge.settings("set", "--title", title, "--rules-file", tempFile(t, "rules.txt", "\ufeffCafé <i>\r\n\r\nNo bots\r\n"),
 		"--link", "Chat=https://example.org/?a=b", "--logo", noisyPNG(t, 2))
@@ -79,12 +79,12 @@ func TestEventKeepsItsName(t *testing.T) {
 	owner.stop()
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	mustRun(t, "restore", archive)
-	wantEvent(serve(t))
+	wantEvent(startServe(t))
 }
 
 // TestHostsFiles: each bad file gets a sentence that says what to do, and no other file can pass as a checked one.
 func TestHostsFiles(t *testing.T) {
-	s := serve(t, "--store", "mem", "--width", "100", "--height", "100")
+	s := startServe(t, "--store", "mem", "--width", "100", "--height", "100")
 	host := visitor{t: t, url: s.board}
 	var invite struct{ Link string }
 	s.ctlJSON(&invite, "moderator", "add", "Hal", "--role", "host")

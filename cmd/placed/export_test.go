@@ -96,7 +96,7 @@ func checkPictures(t *testing.T, out string, export func(...string) result) {
 func TestExportOfARunningBoard(t *testing.T) {
 	dir, rows := importSmallBoard(t)
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t)
+	s := startServe(t)
 	failsWith(t, runPlaced(t.Context(), "export"), "--admin http://")
 	export := func(args ...string) result {
 		return runPlaced(t.Context(), append([]string{"export", "--admin", s.admin}, args...)...)
@@ -141,7 +141,7 @@ func TestExportOfARunningBoard(t *testing.T) {
 func TestExportOfThePast(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--width", "200", "--height", "200")
+	s := startServe(t, "--width", "200", "--height", "200")
 	palette := filepath.Join(t.TempDir(), "palette")
 	entries := board.DefaultPalette()
 	entries[0].RGB = 0x123456
@@ -224,7 +224,7 @@ func TestExportSaysHowToImport(t *testing.T) {
 	out := t.TempDir()
 	dir := filepath.Join(out, "data")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--width", "300", "--height", "200", "--cooldown", "0s")
+	s := startServe(t, "--width", "300", "--height", "200", "--cooldown", "0s")
 	entries := board.DefaultPalette()
 	for i := range 16 {
 		entries = append(entries, board.PaletteEntry{Name: fmt.Sprint("more ", i), RGB: uint32(i)})
@@ -319,7 +319,7 @@ func TestExportEnlarges(t *testing.T) {
 		wantExit(t, runPlaced(t.Context(), slices.Concat(strip, []string{"9"})...), 2, "at most 4096 pixels")
 	}
 	check()
-	check("--admin", serve(t).admin)
+	check("--admin", startServe(t).admin)
 }
 
 func TestVideoWithoutFFmpeg(t *testing.T) {
@@ -358,7 +358,7 @@ func TestPublicExports(t *testing.T) {
 		return strings.NewReader(r.stdout)
 	}
 	run("import", "--quiet", history)
-	s := serve(t)
+	s := startServe(t)
 	run("ctl", "--admin", s.admin, "rollback", "--user", "troll", "--since", "2017-01-01", "--yes", "--wait")
 	colours := func(args ...string) (inPicture, inFilm, inTable []uint8) {
 		export := func(more ...string) *strings.Reader {
@@ -398,7 +398,7 @@ func TestPublicExports(t *testing.T) {
 func TestTheFilmOfAClosedEventKeepsItsSize(t *testing.T) {
 	const token = "the-admin-token-of-the-desk-tests"
 	t.Setenv("PLACED_ADMIN_TOKEN", token)
-	s := serve(t, "--width", "20", "--height", "10")
+	s := startServe(t, "--width", "20", "--height", "10")
 	n := &deskNode{t: t, url: s.board, operator: visitor{t: t, url: s.admin, token: token}}
 	hal := n.staff("Hal", board.RoleHost)
 	n.player("ann").paint(15, 5, 5)

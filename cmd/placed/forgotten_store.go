@@ -7,13 +7,14 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 )
 
 // checkStoreGiven refuses Cassandra's flags without --store. The command would use an embedded board instead, and
 // create one if there is none.
 func checkStoreGiven(parsed *kong.Context) error {
-	given := givenFlags(parsed)
+	given := cmdline.GivenFlags(parsed)
 	name := firstCassandraFlag(given)
 	opensNoStore := given["edge-of"] || given["admin"] || given["list"]
 	choosesItsStore := parsed.Selected().Name == "demo"

@@ -116,8 +116,8 @@ func TestTwentyFollowersWasteNoTurn(t *testing.T) {
 	const placementsMax, movedAfter = 420, 20
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote)
+	owner := startServe(t, "--width", "50", "--height", "50", "--cooldown", "0s", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote)
 	editor, g := edge.foundGroup()
 	var followers []*follower
 	for i := range 20 {
@@ -164,7 +164,7 @@ func (f *follower) tilesSeen() int64 {
 
 // TestModel and TestWhatSurvives check what the next event, a reset and a restore do to groups.
 func TestCtlRemovesAndRestoresAGroup(t *testing.T) {
-	s := serve(t, "--width", "50", "--height", "50")
+	s := startServe(t, "--width", "50", "--height", "50")
 	_, g := s.foundGroup()
 	wantExit(t, s.ctl("groups", "remove", "Stripes", "--yes"), 2, "no group has the ID")
 	wantContains(t, s.mustCtl("groups", "remove", string(g.ID), "--yes").stdout, `"Stripes" is removed`)

@@ -71,8 +71,8 @@ var printedURL = regexp.MustCompile(`https?://[^\s]+`)
 // freePorts are the flags that let the kernel choose both ports, on loopback.
 var freePorts = []string{"--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0"}
 
-// serve starts a node on free ports, and waits until it is ready.
-func serve(t *testing.T, flags ...string) *testNode {
+// startServe starts a node on free ports, and waits until it is ready.
+func startServe(t *testing.T, flags ...string) *testNode {
 	t.Helper()
 	return startPlaced(t, slices.Concat(freePorts, flags)...)
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/worker"
@@ -118,13 +119,13 @@ func startIdleNode(t *testing.T, st store.Store) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	flags := parsed.Selected().Target.Interface().(serveCommand)
+	flags := parsed.Selected().Target.Interface().(serve.Command)
 	deps := node.Deps{
 		Log:       slog.New(slog.DiscardHandler),
 		Listen:    func(string) (net.Listener, error) { return testport.NewPipeListener(), nil },
 		WrapStore: func(store.Store) store.Store { return st },
 	}
-	config, err := flags.nodeConfig(deps.Log)
+	config, err := flags.NodeConfig(deps.Log)
 	if err != nil {
 		t.Fatal(err)
 	}

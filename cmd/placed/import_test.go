@@ -39,7 +39,7 @@ func TestImportThenServe(t *testing.T) {
 	if r := runPlaced(t.Context(), "import", "--discard"); r.code != 1 || !strings.Contains(r.stderr, "nothing is removed") {
 		t.Errorf("discarding an open board: %+v", r)
 	}
-	s := serve(t)
+	s := startServe(t)
 	tile, err := (&client.API{URL: s.board}).Tile(t.Context(), 4, 33)
 	if err != nil || tile.User != "ada" || tile.Colour != 13 || tile.AtMs != 1490991480000 || tile.Kind != "import" {
 		t.Errorf("got tile %+v, %v; want ada's imported placement", tile, err)

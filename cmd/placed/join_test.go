@@ -15,6 +15,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
@@ -33,7 +34,7 @@ func TestJoinSecret(t *testing.T) {
 	startOwner := func(flags ...string) *testNode {
 		t.Setenv("PLACED_DATA_DIR", dir)
 		defer os.Unsetenv("PLACED_DATA_DIR") // the edge has a directory of its own
-		return serve(t, append(flags, "--cooldown", "0s")...)
+		return startServe(t, append(flags, "--cooldown", "0s")...)
 	}
 	owner := startOwner()
 	player := owner.login("ann")
@@ -47,7 +48,7 @@ func TestJoinSecret(t *testing.T) {
 		t.Errorf("the secret is in the log:\n%s", output)
 	}
 	file := tempFile(t, "join-secret", command)
-	edge := serve(t, "--edge-of", remote, "--join-secret-file", file)
+	edge := startServe(t, "--edge-of", remote, "--join-secret-file", file)
 	player.URL = edge.board
 	place(t, player, client.PostRequest{X: 1, Y: 1, Colour: 3})
 
@@ -62,7 +63,7 @@ func TestJoinSecret(t *testing.T) {
 	}
 	wantContains(t, edge.stderr.String(), "--edge-of "+remote+": that node has another join secret", "placed ctl cluster join-command")
 	writeText(t, file, owner.joinCommand())
-	edge = serve(t, "--edge-of", remote, "--join-secret-file", file)
+	edge = startServe(t, "--edge-of", remote, "--join-secret-file", file)
 	defer edge.stop() // before its owner, or it waits to say that it leaves
 	player.URL = edge.board
 	place(t, player, client.PostRequest{X: 2, Y: 2, Colour: 3})
@@ -74,7 +75,7 @@ func TestJoinCommandRepeatsTheSetup(t *testing.T) {
 	t.Setenv("PLACED_JWT_SECRET", jwtSecret)
 	t.Setenv("PLACED_BASE_PATH", "/board")
 	remote, webhooks := testport.Command.Free(t), tempFile(t, "webhooks", "[]")
-	owner := serve(t, "--store", "mem", "--title", "Party", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote,
+	owner := startServe(t, "--store", "mem", "--title", "Party", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote,
 		"--auth", "jwt", "--jwt-alg", "HS256", "--jwt-issuer", "our-provider", "--jwt-audience", "board", "--secure-cookies",
 		"--trusted-proxies", "10.0.0.0/8,10.1.1.1", "--unlimited=", "--auth-recheck", "90s", "--webhooks-file", webhooks)
 	command, notes, _ := strings.Cut(owner.joinCommand(), "\n")
@@ -97,13 +98,13 @@ func TestJoinCommandRepeatsTheSetup(t *testing.T) {
 
 // TestListenersBetweenNodes: one address sets both listeners, and a node that joins with a secret needs none.
 func TestListenersBetweenNodes(t *testing.T) {
-	t.Setenv(joinSecretVariable, otherSecret)
+	t.Setenv(serve.JoinSecretVariable, otherSecret)
 	for flags, want := range map[string]string{
 		"--cluster-host [::1]":                                 "[::1]:7946 [::1]:7947",
 		"--cluster-host 127.0.0.2 --remote-listen 127.0.0.2:1": "127.0.0.2:7946 127.0.0.2:1",
 		"--join " + testport.Command.Free(t):                   "127.0.0.1:7946 127.0.0.1:7947",
 	} {
-		var c serveCommand
+		var c serve.Command
 		if _, err := kong.Must(&c).Parse(strings.Fields(flags)); err != nil { // only parses: nothing is started
 			t.Fatal(err)
 		}
@@ -140,18 +141,8 @@ func TestJoinMistakes(t *testing.T) {
 			1, "give it a fixed port",
 		},
 	} {
-		t.Setenv(joinSecretVariable, c.secret)
+		t.Setenv(serve.JoinSecretVariable, c.secret)
 		args := slices.Concat(freePorts, []string{"--data-dir", t.TempDir()}, strings.Fields(c.flags))
 		wantExit(t, runPlaced(ctx, args...), c.code, c.want)
-	}
-}
-
-// TestJoinCommandOnWindows: each shell gets the variable and the arguments in its own syntax.
-func TestJoinCommandOnWindows(t *testing.T) {
-	got := strings.Join(windowsJoinNotes("s", []string{"--a=b,c", `--d='Tom'\''s key'`}), "\n")
-	want := `In PowerShell: $env:PLACED_JOIN_SECRET='s'; placed '--a=b,c' '--d=Tom''s key'
-In cmd: set "PLACED_JOIN_SECRET=s" && placed "--a=b,c" "--d=Tom's key"`
-	if got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // TestLimitsAreSettings hits a rate limit, then raises it as the log advises, without a restart.
 func TestLimitsAreSettings(t *testing.T) {
-	s := serve(t, "--store", "mem", "--unlimited", "192.0.2.0/24")
+	s := startServe(t, "--store", "mem", "--unlimited", "192.0.2.0/24")
 	r := s.settings("set", "--requests-per-second", "1", "--connections-per-address", "300", "--sign-ins-per-hour", "7")
 	if r.RequestsPerSecond != 1 || r.ConnectionsPerAddress != 300 || r.SignInsPerHour != 7 {
 		t.Errorf("got %+v, want the limits 1, 300 and 7", r.Settings)

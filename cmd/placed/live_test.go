@@ -28,10 +28,10 @@ func (s *testNode) request(method, path string, status int) (http.Header, []byte
 func TestWatcherFollowsTwoNodes(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width=100", "--height=100", "--cooldown=0s", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	owner := startServe(t, "--width=100", "--height=100", "--cooldown=0s", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
 	ann := owner.login("ann")
 	place(t, ann, client.PostRequest{X: 60, Y: 60, Colour: 4})
-	edge := serve(t, "--edge-of", remote)
+	edge := startServe(t, "--edge-of", remote)
 	nodes := []*testNode{edge, owner}
 	settings := owner.settings("set", "--polling")
 	for _, node := range nodes {

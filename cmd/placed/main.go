@@ -19,38 +19,12 @@
 // Every flag of serve has an environment variable, such as PLACED_DATA_DIR for --data-dir.
 // The exit code is 0 for success, 1 for a failure and 2 for wrong usage.
 //
-// This package has the flags of a node, checks them, and prints what the node serves.
-// Begin reading at serveCommand.serve in serve.go.
-//
-// # The files of placed serve
-//
-//	serve.go         the general flags, and the start of a node
-//	node_config.go   turns the flags into a node's config; transport_config.go does so for its HTTP server
-//	addresses.go     checks the listeners' addresses
-//	domain.go        the flags for HTTPS under the operator's own name
-//	signin.go        the flags for sign-in, TLS and proxies, with captcha.go and trusted_proxies.go
-//	cluster*.go      the flags for clusters and edges
-//	join_*.go        the secret that nodes share, and the command that adds a machine
-//	backup_*.go      the flags for backups
-//	webhooks.go      the flags for webhooks, and placed test-webhooks
-//	logging.go       the flags for the log
-//	memory.go        the limit of memory; open_files*.go has that of open files
-//	announce.go      what a node prints when it starts
-//	systemd.go       what a node tells systemd
-//	crashpoints*.go  planted faults, only in a build with the tag crashpoints
-//
-// # The files of other commands
-//
-// The party and the demo are here because they choose the flags of placed serve, and run it.
-//
-//	party*.go        placed party: its start, its ports, and its welcome to the host
-//	demo.go          the flags of placed demo, and the helpers that it shares with the party
-//	demo_single.go   the demo of one node
-//	demo_cluster.go  the demo of a cluster, with its store in demo_store.go and each node in demo_child.go
-//	version.go       placed version
+// This package chooses the command. It also has the party (party*.go) and the demos (demo*.go), which set the flags
+// of placed serve and run it. To see how a node starts, begin with package serve.
 //
 // # The packages in internal/
 //
+//	serve           placed serve: checks a node's flags, and prints what the node serves
 //	node            starts and stops a node, from the config that the flags become
 //	join            connects a node's actors to its cluster, and an edge to its owner
 //	ctl             placed ctl
@@ -81,12 +55,13 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/cmdline"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/cmd/placed/internal/transfer"
 )
 
 type commands struct {
-	Serve   serveCommand            `cmd:"" default:"withargs" help:"Serve a board (the default)."`
+	Serve   serve.Command           `cmd:"" default:"withargs" help:"Serve a board (the default)."`
 	Party   partyCommand            `cmd:"" help:"Start or continue a small board for the phones on this Wi-Fi."`
 	Demo    demoCommand             `cmd:"" help:"Try placed on a temporary board with simulated players."`
 	Ctl     ctl.Command             `cmd:"" help:"Operate a running board: status, settings, bans and rollbacks."`
@@ -99,7 +74,7 @@ type commands struct {
 	TestBackup   transfer.TestBackupCommand   `cmd:"" help:"Check that a backup can be restored, without touching the live board."`
 	DeleteBackup transfer.DeleteBackupCommand `cmd:"" help:"Delete all copies of one board from a continuous backup."`
 	Revive       transfer.ReviveCommand       `cmd:"" help:"Make a stopped board work again after Cassandra has lost commits. Repair Cassandra first."`
-	TestWebhooks testWebhooksCommand          `cmd:"" help:"Send a test message to each webhook."`
+	TestWebhooks serve.TestWebhooksCommand    `cmd:"" help:"Send a test message to each webhook."`
 	Completion   cmdline.CompletionCommand    `cmd:"" help:"Print the completion script for bash, zsh or fish."`
 
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version and exit."`
@@ -113,6 +88,9 @@ var overview = cmdline.Overview{
 		{Heading: "For a new board only:", Flags: []string{"title", "width", "height", "cooldown"}},
 	},
 }
+
+// containerListen is the default of --listen in a container. The Dockerfile sets it through the linker.
+var containerListen string
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -141,8 +119,9 @@ func helpAsFlag(args []string) []string {
 
 // newParser returns the parser of the command line, which also runs the command.
 func newParser(ctx context.Context, s *terminal.Streams) (*kong.Kong, error) {
+	build := serve.Build{Version: version(), Commit: commit(), ContainerListen: containerListen}
 	decimal := kong.MapperFunc(cmdline.DecodeDecimal)
-	return kong.New(&commands{},
+	return kong.New(&commands{Serve: serve.Command{Build: build}},
 		kong.Name("placed"),
 		kong.Description("A shared pixel board. For a party, run: placed party"),
 		kong.Help(overview.PrintHelp),
@@ -188,10 +167,10 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 	command, err := parser.Parse(args)
 	if err != nil {
 		fmt.Fprintf(s.Err, "placed: %s\n", cmdline.Explain(err))
-		return usageExitCode(args)
+		return serve.UsageExitCode(args)
 	}
-	if flags, ok := command.Selected().Target.Addr().Interface().(*serveCommand); ok {
-		flags.applyLogFormat(s)
+	if flags, ok := command.Selected().Target.Addr().Interface().(*serve.Command); ok {
+		flags.ApplyLogFormat(s)
 	}
 	cmdline.WarnUnknownVariables(s.Err, command.Selected(), unknown)
 	err = checkStoreGiven(command)
@@ -201,7 +180,7 @@ func parseAndRun(parser *kong.Kong, args []string, s *terminal.Streams) (code in
 	if err != nil {
 		fmt.Fprintf(s.Err, "placed: %s\n", terminal.ErrorText(err))
 		if terminal.IsUsageError(err) {
-			return usageExitCode(args)
+			return serve.UsageExitCode(args)
 		}
 		return 1
 	}

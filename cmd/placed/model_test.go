@@ -20,6 +20,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/testkit/model"
 	"github.com/placed-board/placed/internal/testkit/testport"
@@ -111,7 +112,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	flags := parsed.Selected().Target.Interface().(serveCommand)
+	flags := parsed.Selected().Target.Interface().(serve.Command)
 	if err := m.serve(&flags); err != nil {
 		return "", nil, err
 	}
@@ -122,7 +123,7 @@ func (m *modelNode) Start() (string, *client.Admin, error) {
 		return "http://public", admin, nil
 	}
 	edgeFlags := []string{"--edge-of", n.Member().Cluster.Address(), "--data-dir", m.edgeDir}
-	m.edge = serve(m.t, append(edgeFlags, m.captcha.flags...)...)
+	m.edge = startServe(m.t, append(edgeFlags, m.captcha.flags...)...)
 	return m.edge.board, admin, nil
 }
 
@@ -140,9 +141,9 @@ const (
 	modelAdminListen = "127.0.0.1:2"
 )
 
-// serve starts the node and lets it serve. Its connections come from a loopback address, which has no rate limits.
-func (m *modelNode) serve(flags *serveCommand) error {
-	config, err := flags.nodeConfig(m.logger())
+// startServe starts the node and lets it serve. Its connections come from a loopback address, which has no rate limits.
+func (m *modelNode) serve(flags *serve.Command) error {
+	config, err := flags.NodeConfig(m.logger())
 	if err != nil {
 		return err
 	}

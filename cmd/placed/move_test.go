@@ -98,7 +98,7 @@ func TestMoveBetweenStores(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	dir, keyspace := t.TempDir(), newKeyspace(t)
 	first, second := filepath.Join(dir, "first.tar"), filepath.Join(dir, "second.tar")
-	s := serve(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--title", "Club")
+	s := startServe(t, "--width", "200", "--height", "200", "--cooldown", "0s", "--title", "Club")
 	ann, troll := s.login("Ann"), s.login("troll")
 	place(t, troll, client.PostRequest{X: 1, Y: 1, Colour: 9})
 	s.mustCtl("moderator", "add", "Hal", "--role", "host")
@@ -136,8 +136,8 @@ func TestMoveBetweenStores(t *testing.T) {
 	if format := formatOf(t, keyspace); format == store.FormatVersion {
 		t.Errorf("the keyspace has format %d, so 0.2.0 would serve it and misread the stamp", format)
 	}
-	serve(t, "--data-dir", s.dir).stop() // the move is not final yet
-	onCassandra := serve(t, append(keyspace, "--data-dir", s.dir)...)
+	startServe(t, "--data-dir", s.dir).stop() // the move is not final yet
+	onCassandra := startServe(t, append(keyspace, "--data-dir", s.dir)...)
 	wantOldBoardRefused(t, s.dir)
 	wantSame(onCassandra)
 	mustRun(t, slices.Concat([]string{"backup", second, "--data-dir", dir}, keyspace)...)
@@ -158,7 +158,7 @@ func serveBackup(t *testing.T, archive string) *testNode {
 	t.Helper()
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	mustRun(t, "restore", archive)
-	return serve(t)
+	return startServe(t)
 }
 
 // backUpDuringAStorm downloads a backup while players place and a rollback runs. TestCopyDuringAStorm tries many more moments.
@@ -210,7 +210,7 @@ func TestImportIntoCassandra(t *testing.T) {
 	mustRun(t, command...)
 	wantBoardExists(t, command)
 	var report board.VerifyReport
-	if serve(t, keyspace...).ctlJSON(&report, "verify"); report.Placements != 4 || report.Count != 0 {
+	if startServe(t, keyspace...).ctlJSON(&report, "verify"); report.Placements != 4 || report.Count != 0 {
 		t.Errorf("got %+v, want 4 placements and no violation", report)
 	}
 }
@@ -218,19 +218,19 @@ func TestImportIntoCassandra(t *testing.T) {
 // TestContinuousBackupIntoCassandra also checks that a node on Cassandra notices another session key.
 func TestContinuousBackupIntoCassandra(t *testing.T) {
 	folder, keyspace := t.TempDir(), newKeyspace(t)
-	s := serve(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder)
+	s := startServe(t, "--width=20", "--height=20", "--cooldown=0s", "--backup-to", folder)
 	ann := s.login("Ann")
 	place(t, ann, client.PostRequest{X: 0, Y: 0, Colour: 5})
 	s.stop()
 
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	mustRun(t, append([]string{"restore", folder, "--create-schema"}, keyspace...)...)
-	s = serve(t, append(keyspace, "--backup-to", folder)...)
+	s = startServe(t, append(keyspace, "--backup-to", folder)...)
 	ann.URL = s.board
 	place(t, ann, client.PostRequest{X: 1, Y: 0, Colour: 6}) // a restored board sends nothing before its first change
 	s.deleteOldBoard(folder)
 	s.stop() // a start lists the bucket at once
-	s = serve(t, append(keyspace, "--backup-to", folder)...)
+	s = startServe(t, append(keyspace, "--backup-to", folder)...)
 	s.awaitCopyWithoutWarnings()
 	wantContains(t, s.publicBody("/api/v1/tiles/0/0"), "Ann")
 	if status := s.mustCtl("status").stdout; strings.Contains(status, "session key") {
@@ -239,5 +239,5 @@ func TestContinuousBackupIntoCassandra(t *testing.T) {
 	s.stop()
 
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
-	wantContains(t, serve(t, keyspace...).mustCtl("status").stdout, "the session key is not this board's")
+	wantContains(t, startServe(t, keyspace...).mustCtl("status").stdout, "the session key is not this board's")
 }

@@ -25,7 +25,7 @@ func copyIntoKeyspace(t *testing.T, s *testNode, backupFlags ...string) (keyspac
 
 func boardOfAnn(t *testing.T) *testNode {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	s.paint("Ann", 0, 5)
 	return s
 }
@@ -35,7 +35,7 @@ func TestAMovedBoardIsRefusedUntilItMovesBack(t *testing.T) {
 	old := boardOfAnn(t)
 	old.stop()
 	keyspace, withDir := copyIntoKeyspace(t, old)
-	moved := serve(t, withDir...)
+	moved := startServe(t, withDir...)
 	moved.mustCtl("people", "erase", "Ann", "--yes")
 	wantLacks(t, moved.mustCtl("status").stdout, mayBeOld)
 	eventually(t, "the move to be final", func() bool { return datadir.CheckServable(old.dir) != nil })
@@ -45,7 +45,7 @@ func TestAMovedBoardIsRefusedUntilItMovesBack(t *testing.T) {
 	archive := filepath.Join(t.TempDir(), "back.tar")
 	mustRun(t, append([]string{"backup", archive}, withDir...)...)
 	mustRun(t, "restore", archive, "--yes", "--data-dir", old.dir)
-	back := serve(t, "--data-dir", old.dir)
+	back := startServe(t, "--data-dir", old.dir)
 	wantLacks(t, back.mustCtl("status").stdout+back.publicBody("/api/v1/tiles/0/0"), mayBeOld, "Ann")
 }
 
@@ -53,8 +53,8 @@ func TestAChangeOnAnotherNodeMakesAMoveFinal(t *testing.T) {
 	old := boardOfAnn(t)
 	old.stop()
 	keyspace, withDir := copyIntoKeyspace(t, old)
-	serve(t, withDir...)
-	serve(t, keyspace...).settings("set", "--title", "Club")
+	startServe(t, withDir...)
+	startServe(t, keyspace...).settings("set", "--title", "Club")
 	eventually(t, "the old board to be refused", func() bool { return datadir.CheckServable(old.dir) != nil })
 }
 
@@ -64,13 +64,13 @@ func TestARehearsalDoesNotBlockAStoppedBoard(t *testing.T) {
 	keyspace, withDir := copyIntoKeyspace(t, live)
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
 
-	trial := serve(t, append(withDir, "--private=false")...)
+	trial := startServe(t, append(withDir, "--private=false")...)
 	trial.verify()
 	trial.stop()
 	wantServedWithWarning(t, live.dir, keyspaceIn(keyspace))
 
 	noBackup := append(withDir, "--backup-to=none")
-	trial = serve(t, noBackup...)
+	trial = startServe(t, noBackup...)
 	trial.paint("Tester", 1, 5)
 	trial.settings("set", "--title", "Trial")
 	trial.mustCtl("ban", "Ann")
@@ -81,7 +81,7 @@ func TestARehearsalDoesNotBlockAStoppedBoard(t *testing.T) {
 func TestARehearsalLeavesNoMarkOnARunningBoard(t *testing.T) {
 	live := boardOfAnn(t)
 	_, withDir := copyIntoKeyspace(t, live, "--admin", live.admin)
-	trial := serve(t, withDir...)
+	trial := startServe(t, withDir...)
 	live.stop()
 	trial.mustCtl("ban", "Ann")
 	trial.stop()
@@ -93,7 +93,7 @@ func TestARehearsalLeavesNoMarkOnARunningBoard(t *testing.T) {
 func TestAnotherBoardOnCassandraIsNoMove(t *testing.T) {
 	live := boardOfAnn(t)
 	live.stop()
-	other := serve(t, append(newKeyspace(t), "--data-dir", live.dir, "--create-schema", "--width=20", "--height=20")...)
+	other := startServe(t, append(newKeyspace(t), "--data-dir", live.dir, "--create-schema", "--width=20", "--height=20")...)
 	other.paint("Bob", 0, 5)
 	other.stop()
 	wantServedWithWarning(t, live.dir, "--store cassandra")

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
@@ -22,25 +23,25 @@ func wantOldBoardRefused(t *testing.T, dir string) {
 
 // A nightly backup must not keep saving a board that nobody plays on. TestMoveBetweenStores covers Cassandra.
 func TestOldEmbeddedBoardIsRefused(t *testing.T) {
-	t.Setenv(joinSecretVariable, otherSecret)
+	t.Setenv(serve.JoinSecretVariable, otherSecret)
 	archive, remote := filepath.Join(t.TempDir(), "board.tar"), testport.Command.Free(t)
-	old := serve(t, "--width=20", "--height=20")
+	old := startServe(t, "--width=20", "--height=20")
 	old.stop()
 	mustRun(t, "backup", archive, "--data-dir", old.dir)
-	owner := serve(t, "--width=20", "--height=20", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	owner := startServe(t, "--width=20", "--height=20", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 
 	for _, moveBack := range []func(){
 		func() { wantServedWithWarning(t, old.dir, "--edge-of "+remote) },
 		func() { mustRun(t, "restore", archive, "--yes", "--data-dir", old.dir) },
 	} {
-		serve(t, "--edge-of", remote, "--data-dir", old.dir).stop()
+		startServe(t, "--edge-of", remote, "--data-dir", old.dir).stop()
 		wantOldBoardRefused(t, old.dir)
 		moveBack()
 		mustRun(t, "backup", filepath.Join(t.TempDir(), "back.tar"), "--data-dir", old.dir)
 	}
 
 	// An edge may share the directory of its owner, whose board stays current.
-	serve(t, "--edge-of", remote, "--data-dir", owner.dir).stop()
+	startServe(t, "--edge-of", remote, "--data-dir", owner.dir).stop()
 	wantLacks(t, owner.mustCtl("status").stdout, mayBeOld)
 	owner.stop()
 	mustRun(t, "export", "--data-dir", owner.dir)
@@ -60,7 +61,7 @@ func tryToServe(t *testing.T, flags ...string) result {
 // wantServedWithWarning checks that the embedded board can be served, and then backed up. Both must name otherStore.
 func wantServedWithWarning(t *testing.T, dir, otherStore string) {
 	t.Helper()
-	s := serve(t, "--data-dir", dir)
+	s := startServe(t, "--data-dir", dir)
 	wantContains(t, s.mustCtl("status").stdout, mayBeOld, otherStore, markIn(dir))
 	wantContains(t, s.stderr.String(), mayBeOld)
 	s.stop()
@@ -73,7 +74,7 @@ func wantServedWithWarning(t *testing.T, dir, otherStore string) {
 
 // 0.6.0 wrote an empty mark, after a trial move as well as after a move.
 func TestAnEmptyMarkWarnsUntilItIsDeleted(t *testing.T) {
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	wantLacks(t, s.mustCtl("status").stdout+s.stderr.String(), mayBeOld)
 	s.stop()
 	testfile.Write(t, markIn(s.dir), "")
@@ -81,7 +82,7 @@ func TestAnEmptyMarkWarnsUntilItIsDeleted(t *testing.T) {
 	for range 2 {
 		wantServedWithWarning(t, s.dir, "with Cassandra")
 	}
-	s = serve(t, "--data-dir", s.dir)
+	s = startServe(t, "--data-dir", s.dir)
 	if err := os.Remove(markIn(s.dir)); err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +91,7 @@ func TestAnEmptyMarkWarnsUntilItIsDeleted(t *testing.T) {
 
 // beginMove returns the move of a new, stopped board, and an archive of that board.
 func beginMove(t *testing.T) (move datadir.Move, archive string) {
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	s.stop()
 	archive = filepath.Join(t.TempDir(), "board.tar")
 	mustRun(t, "backup", archive, "--data-dir", s.dir)
@@ -106,19 +107,19 @@ func TestAFinalMarkStopsTheServiceUntilItIsDeleted(t *testing.T) {
 	trial.Flags = "--cassandra-keyspace spare"
 	trial.Begin()
 	wantExit(t, tryToServe(t, "--data-dir", move.Dir), 2, move.Flags, "To move it back", markIn(move.Dir))
-	t.Setenv(notifyVariable, filepath.Join(t.TempDir(), "notify"))
-	wantExit(t, tryToServe(t, "--data-dir", move.Dir), exitWrongSetting, move.Flags)
+	t.Setenv("NOTIFY_SOCKET", filepath.Join(t.TempDir(), "notify"))
+	wantExit(t, tryToServe(t, "--data-dir", move.Dir), 78, move.Flags)
 	if err := os.Remove(markIn(move.Dir)); err != nil {
 		t.Fatal(err)
 	}
 	move.Finish()
-	wantLacks(t, serve(t, "--data-dir", move.Dir).mustCtl("status").stdout, mayBeOld)
+	wantLacks(t, startServe(t, "--data-dir", move.Dir).mustCtl("status").stdout, mayBeOld)
 }
 
 // The live board has run since the trial move began, and happens to be stopped at that move's first change.
 func TestAMoveIsNotFinalIfTheBoardWasServedMeanwhile(t *testing.T) {
 	move, _ := beginMove(t)
-	serve(t, "--data-dir", move.Dir).stop()
+	startServe(t, "--data-dir", move.Dir).stop()
 	move.Finish()
 	wantServedWithWarning(t, move.Dir, move.Flags)
 }

@@ -67,8 +67,8 @@ func TestNetworksOnARealBoard(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	const behindProxy = "--trusted-proxies=127.0.0.1/32"
 	remote, archive := testport.Command.Free(t), filepath.Join(t.TempDir(), "x.tar")
-	owner := serve(t, behindProxy, "--width=100", "--height=100", "--cooldown=0s", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, behindProxy, "--edge-of", remote)
+	owner := startServe(t, behindProxy, "--width=100", "--height=100", "--cooldown=0s", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, behindProxy, "--edge-of", remote)
 	var trolls []visitor
 	for x, node := range []*testNode{owner, edge, edge} {
 		v := node.raider()
@@ -97,7 +97,7 @@ func TestNetworksOnARealBoard(t *testing.T) {
 	closeInStore(t, owner.dir, network)
 	mustRun(t, "restore", archive, "--data-dir", owner.dir, "--yes")
 	t.Setenv("PLACED_DATA_DIR", owner.dir)
-	s := serve(t, behindProxy)
+	s := startServe(t, behindProxy)
 	wantClosed := func() {
 		t.Helper()
 		if g := s.awaitGroup("0,0,10,1"); g.Network != network || g.ClosedUntilMs != board.BannedForever {
@@ -120,8 +120,8 @@ func TestProxyIsNoTroll(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	const behindProxy, remedy = "--trusted-proxies=127.0.0.1/32", "add cloudflare to --trusted-proxies"
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width=100", "--height=100", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, behindProxy, "--edge-of", remote)
+	owner := startServe(t, "--width=100", "--height=100", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, behindProxy, "--edge-of", remote)
 	for y, c := range []struct{ forwarded, proxy, want string }{
 		{"192.0.2.1, 172.64.0.1", "cloudflare", remedy},
 		{"172.64.0.1, 203.0.113.1", board.UnknownProxy, "a troll can fake that"},

@@ -14,7 +14,7 @@ import (
 func TestNoNewBoardInALostKeyspace(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
 	flags := []string{"--create-schema", "--backup-to", t.TempDir(), "--width=20", "--height=20"}
-	first := serve(t, slices.Concat(flags, newKeyspace(t))...)
+	first := startServe(t, slices.Concat(flags, newKeyspace(t))...)
 	ann := first.login("Ann")
 	place(t, ann, client.PostRequest{X: 1, Y: 1, Colour: 5})
 	archive := filepath.Join(t.TempDir(), "board.tar")
@@ -28,12 +28,12 @@ func TestNoNewBoardInALostKeyspace(t *testing.T) {
 	}
 	wantContains(t, r.stderr, "placed restore", "--cassandra-keyspace")
 	mustRun(t, suggestedRestore(t, r.stderr)...)
-	restored := serve(t, lost...)
+	restored := startServe(t, lost...)
 	wantSignedIn(t, restored, ann)
 	restored.stop()
 
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
 	other := append(newKeyspace(t), "--create-schema")
 	mustRun(t, append([]string{"restore", archive}, other...)...)
-	wantSignedIn(t, serve(t, other...), ann)
+	wantSignedIn(t, startServe(t, other...), ann)
 }

@@ -36,7 +36,7 @@ func TestCassandraFlagsNeedAStore(t *testing.T) {
 	if _, err := os.Stat(dir); err == nil {
 		t.Error("a refused command has created the data directory")
 	}
-	s := serve(t, "--store", "pebble")
+	s := startServe(t, "--store", "pebble")
 	mustRun(t, "backup", filepath.Join(t.TempDir(), "board.tar"), "--admin", s.admin)
 }
 
@@ -47,7 +47,7 @@ func TestNoNewBoardBesideABackup(t *testing.T) {
 			dir, folder := t.TempDir(), t.TempDir()
 			t.Setenv("PLACED_DATA_DIR", dir)
 			flags := []string{flag, folder, "--backup-every=1s", "--width=20", "--height=20"}
-			s := serve(t, append(flags, "--title=Real")...)
+			s := startServe(t, append(flags, "--title=Real")...)
 			eventually(t, "an archive", func() bool {
 				return backup.NewestScheduled(folder)+backup.NewestScheduled(filepath.Join(dir, "backups")) != ""
 			})
@@ -58,7 +58,7 @@ func TestNoNewBoardBesideABackup(t *testing.T) {
 			r := tryToServe(t, flags...)
 			wantExit(t, r, 2, "placed restore "+folder, "choose another "+flag)
 			mustRun(t, suggestedRestore(t, r.stderr)...)
-			if got := serve(t, flags...).settings("get").Title; got != "Real" {
+			if got := startServe(t, flags...).settings("get").Title; got != "Real" {
 				t.Errorf("the board's title is %q", got)
 			}
 		})
@@ -70,8 +70,8 @@ func TestUnreadableBackupStopsOnlyANewBoard(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
 	unreadable := filepath.Join(tempFile(t, "file", ""), "backup")
 	failsWith(t, tryToServe(t, "--backup-to", unreadable), "cannot read its backup")
-	serve(t, "--width=20", "--height=20").stop()
-	s := serve(t, "--backup-to", unreadable)
+	startServe(t, "--width=20", "--height=20").stop()
+	s := startServe(t, "--backup-to", unreadable)
 	place(t, s.login("Ann"), client.PostRequest{X: 1, Y: 1, Colour: 5})
 	if err := os.Remove(filepath.Dir(unreadable)); err != nil {
 		t.Fatal(err)

@@ -63,7 +63,7 @@ func TestNodeSurvivesAPanicOfTheRanker(t *testing.T) {
 func TestClosedNodeLeavesNoGoroutine(t *testing.T) {
 	var s *testNode
 	pprof.Do(t.Context(), pprof.Labels("node", t.Name()), func(context.Context) { // goroutines inherit the label
-		s = serve(t, "--cooldown", "0s", "--backup-every", "1h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
+		s = startServe(t, "--cooldown", "0s", "--backup-every", "1h", "--gossip-listen", "127.0.0.1:0", "--remote-listen", "127.0.0.1:0")
 	})
 	ann := s.login("ann")
 	session := dialSession(t, s.board, client.Options{Token: ann.Token()})

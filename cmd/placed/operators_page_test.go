@@ -51,8 +51,8 @@ func (s *testNode) mapState() (state mapState) {
 func TestOperatorsPageOnAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--store", "mem", "--cooldown", "0s", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge, other := serve(t, "--edge-of", remote), serve(t, "--edge-of", remote)
+	owner := startServe(t, "--store", "mem", "--cooldown", "0s", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge, other := startServe(t, "--edge-of", remote), startServe(t, "--edge-of", remote)
 
 	session := dialSession(t, other.board, client.Options{Token: other.login("ann").Token()})
 	eventually(t, "the other edge and its placements to appear", func() bool {
@@ -78,7 +78,7 @@ func TestOperatorsPageOnAnEdge(t *testing.T) {
 
 // TestOperatorsPageOfAPrivateBoard: operators see the picture that strangers do not.
 func TestOperatorsPageOfAPrivateBoard(t *testing.T) {
-	node := serve(t, "--store", "mem", "--auth", "invite", "--private")
+	node := startServe(t, "--store", "mem", "--auth", "invite", "--private")
 	if got := getStatus(node.board + "/api/v1/board.png"); got != http.StatusUnauthorized {
 		t.Errorf("a stranger got the status %d", got)
 	}

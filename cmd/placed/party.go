@@ -13,6 +13,7 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/desktop"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/store"
@@ -106,12 +107,12 @@ func (p *party) serve(ctx context.Context, s *terminal.Streams) error {
 		"--listen="+netip.AddrPortFrom(p.address, ports.Players).String(),
 		"--admin-listen="+netip.AddrPortFrom(loopback4, ports.Operators).String(),
 		fmt.Sprint("--width=", partySide), fmt.Sprint("--height=", partySide), "--cooldown="+partyCooldown.String(),
-		"--log-level=warn", "--backup-to="+noBackup,
+		"--log-level=warn", "--backup-to="+serve.NoBackup,
 	)
 	if err != nil {
 		return err
 	}
-	flags.isParty = true
+	flags.IsParty = true
 	running, stopWelcome := context.WithCancel(ctx)
 	welcome := sync.OnceFunc(func() { // the node listens again after a reset
 		const headline = "The party is running. Closing this window stops it, and the next start continues it."
@@ -123,8 +124,8 @@ func (p *party) serve(ctx context.Context, s *terminal.Streams) error {
 	var welcoming sync.WaitGroup
 	defer welcoming.Wait()
 	defer stopWelcome() // a node that has failed must not wait for the browser
-	err = flags.runNode(ctx, flags.logger(s), func(n *node.Node) {
-		flags.announceSignIn(quiet, n.Server(), n.PageURL()) // writes hostLinkFile
+	err = flags.RunNode(ctx, flags.Logger(s), func(n *node.Node) {
+		flags.AnnounceSignIn(quiet, n.Server(), n.PageURL()) // writes serve.HostLinkFile
 		welcoming.Go(welcome)
 	})
 	if errors.Is(err, store.ErrLocked) {

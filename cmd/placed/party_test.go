@@ -231,7 +231,7 @@ func TestPartyReturnsToItsPort(t *testing.T) {
 // TestPartyOnABoardInUse: the advice names no flag, because the party has none.
 func TestPartyOnABoardInUse(t *testing.T) {
 	p := newParty(t)
-	serve(t, "--data-dir", p.dir, "--width=10", "--height=10")
+	startServe(t, "--data-dir", p.dir, "--width=10", "--height=10")
 	var out testlog.Buffer
 	err := p.run(t.Context(), terminal.NewStreams(&out, &out))
 	wantContains(t, fmt.Sprint(err), p.dir+": stop it, and try again")

@@ -13,6 +13,7 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/desktop"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/lan"
 	"github.com/placed-board/placed/transport/auth"
@@ -79,7 +80,7 @@ func (p *party) hostLink(ctx context.Context, admin *client.Admin) (string, erro
 	hosts := slices.DeleteFunc(staff, func(entry client.Invitation) bool { return entry.Role != board.RoleHost })
 	switch len(hosts) {
 	case 0:
-		link, _ := os.ReadFile(filepath.Join(p.dir, hostLinkFile)) // missing if the last host was removed
+		link, _ := os.ReadFile(filepath.Join(p.dir, serve.HostLinkFile)) // missing if the last host was removed
 		return strings.TrimSpace(string(link)), nil
 	case 1:
 		return hosts[0].Link, nil

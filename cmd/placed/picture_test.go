@@ -55,14 +55,14 @@ func TestImportAPicture(t *testing.T) {
 	failsWith(t, runPlaced(t.Context(), "import", tempFile(t, "logo.svg", "<svg/>")), "not a PNG")
 	r := runPlaced(t.Context(), "import", path, "--quiet", "--palette-file", tempFile(t, "colours.txt", "#ffffff\n#0000ea\n#e50000\n"))
 	wantContains(t, r.stdout+r.stderr, "103x2 tiles; 2 pixels not in the palette")
-	s := serve(t)
+	s := startServe(t)
 	wantRow(t, s.board, 99, 1, "2 import picture", "1 import picture", "0", "0")
 	s.verify()
 }
 
 // An operator previews a stamp, is told what to do if it does not fit, and stamps it on a closed board.
 func TestCtlStamp(t *testing.T) {
-	s := serve(t, "--width", "200", "--height", "100")
+	s := startServe(t, "--width", "200", "--height", "100")
 	s.mustCtl("settings", "set", "--frozen")
 	logo, preview := writePicture(t, "rrnn..", "rrnn.."), filepath.Join(t.TempDir(), "preview.png")
 	failsWith(t, s.ctl("stamp", logo, "--at", "0,0", "--width", "300", "--yes"), "the board has only 200x100", "at most 200")

@@ -22,7 +22,7 @@ func TestBoardStaysPrivate(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", dir)
 	start := func(private bool, flags ...string) *testNode {
 		t.Helper()
-		s := serve(t, flags...)
+		s := startServe(t, flags...)
 		if s.isPrivate() != private {
 			t.Errorf("%v: want private to be %v", flags, private)
 		}
@@ -49,9 +49,9 @@ func TestPrivateBoardThroughAnEdge(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	owner := serve(t, "--width=100", "--height=100", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	owner := startServe(t, "--width=100", "--height=100", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", "")
-	edge := serve(t, "--edge-of", remote)
+	edge := startServe(t, "--edge-of", remote)
 	owner.settings("set", "--private")
 	eventually(t, "the edge to be private", edge.isPrivate)
 	if _, err := (&client.API{URL: edge.board}).Board(t.Context()); statusOf(err) != http.StatusUnauthorized {
@@ -81,7 +81,7 @@ func TestPrivateBoardThroughAnEdge(t *testing.T) {
 
 // A reset restarts the node within its process. The flag must not undo what the host has chosen since the start.
 func TestPrivateFlagAppliesOnlyOnce(t *testing.T) {
-	s := serve(t, "--width=100", "--height=100", "--private=false")
+	s := startServe(t, "--width=100", "--height=100", "--private=false")
 	s.settings("set", "--private")
 	s.mustCtl("board", "reset", "--yes", "--backup", filepath.Join(t.TempDir(), "board.tar"))
 	if !s.isPrivate() {
@@ -93,7 +93,7 @@ func TestPrivateFlagAppliesOnlyOnce(t *testing.T) {
 func TestPrivateFlagAndTheHostsChoice(t *testing.T) {
 	dir, backup := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "board.tar")
 	t.Setenv("PLACED_DATA_DIR", dir)
-	s := serve(t, "--width=100", "--height=100")
+	s := startServe(t, "--width=100", "--height=100")
 	var made client.Invitation
 	s.ctlJSON(&made, "moderator", "add", "Tess", "--role=host")
 	link := visitor{t: t, url: s.board}.send("POST", "/api/v1/invite", fmt.Sprintf(`{"invite":%q}`, made.Link))
@@ -101,13 +101,13 @@ func TestPrivateFlagAndTheHostsChoice(t *testing.T) {
 	host.change(`"patch":{"invites_only":true}`).want(http.StatusOK)
 	s.stop()
 
-	s = serve(t, "--private=false")
+	s = startServe(t, "--private=false")
 	if settings := s.settings("get"); !s.isPrivate() || !settings.PrivateByHost {
 		t.Errorf("after a start with --private=false, the settings are %+v", settings)
 	}
 	s.stop()
 
-	s = serve(t, "--private")
+	s = startServe(t, "--private")
 	host.url = s.board
 	host.change(`"patch":{"private":false}`).want(http.StatusForbidden, "an operator has made this board private")
 	s.mustCtl("board", "reset", "--yes", "--backup", backup)
@@ -117,6 +117,6 @@ func TestPrivateFlagAndTheHostsChoice(t *testing.T) {
 
 	// The operator may have removed tiles before publishing the board, and the restore brings them back.
 	mustRun(t, "restore", backup, "--data-dir", dir, "--yes")
-	host.url = serve(t).board
+	host.url = startServe(t).board
 	host.change(`"patch":{"private":false}`).want(http.StatusForbidden)
 }

@@ -36,14 +36,14 @@ func startOwnerWithEdge(t *testing.T) *ownerWithEdge {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	b := &ownerWithEdge{t: t, dir: filepath.Join(t.TempDir(), "data"), remote: testport.Command.Free(t)}
 	b.startOwner("--width", "20", "--height", "20", "--cooldown", "0s")
-	b.edge = serve(t, "--edge-of", b.remote)
+	b.edge = startServe(t, "--edge-of", b.remote)
 	return b
 }
 
 func (b *ownerWithEdge) startOwner(flags ...string) {
 	b.t.Setenv("PLACED_DATA_DIR", b.dir)
 	defer os.Unsetenv("PLACED_DATA_DIR") // the edge has a directory of its own
-	b.owner = serve(b.t, append(flags, "--gossip-listen", "127.0.0.1:0", "--remote-listen", b.remote)...)
+	b.owner = startServe(b.t, append(flags, "--gossip-listen", "127.0.0.1:0", "--remote-listen", b.remote)...)
 }
 
 func (b *ownerWithEdge) paint(name string, x, y, colour int) {

@@ -15,8 +15,8 @@ import (
 // Players on an edge see the rankings that its owner counts, with their current names, and without banned and rolled-back work.
 func TestRankingsThroughAnEdge(t *testing.T) {
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--store", "mem", "--cooldown", "0s", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote, "--join-secret-file", tempFile(t, "join-secret", owner.joinCommand()))
+	owner := startServe(t, "--store", "mem", "--cooldown", "0s", "--cluster-host", "127.0.0.1", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote, "--join-secret-file", tempFile(t, "join-secret", owner.joinCommand()))
 	defer edge.stop() // before its owner, or it waits to say that it leaves
 	paint := func(name string, xs ...int) *client.API {
 		api := edge.login(name)

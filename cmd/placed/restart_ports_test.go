@@ -37,7 +37,7 @@ func TestRestartKeepsThePortsThatTheKernelChose(t *testing.T) {
 						t.Errorf("%s is free during the restart: got %t, want %t", address, got, c.wantFree)
 					}
 				}
-				return flags.configure(log)
+				return flags.NodeConfig(log)
 			}
 			askAndStop := func() {
 				defer cancel()

@@ -35,7 +35,7 @@ func thisMoment(t *testing.T) string {
 // have painted. After it, bob has painted, Annabel was erased, troll was removed, and the board became private.
 func lostServer(t *testing.T) (folder, at string) {
 	folder = filepath.Join(t.TempDir(), "copy")
-	s := serve(t, backedUpFlags(folder)...)
+	s := startServe(t, backedUpFlags(folder)...)
 	ann := visitor{t: t, url: s.board, header: http.Header{"Origin": {s.board}}} // as the page, so her name is stored
 	for _, path := range []string{"/api/v1/anonymous", "/api/login/Annabel"} {
 		ann.token = decodeReply[client.SignedIn](ann.send("POST", path, "").want(200)).Token
@@ -100,7 +100,7 @@ func TestAnEarlierCopyKeepsNewerProtections(t *testing.T) {
 	wantLacks(t, output, mayLackProtections)
 	wantStoredColours(t, 5, 0, 0)
 	wantLacks(t, storedClaims(t), "Annabel")
-	s := serve(t, backedUpFlags(folder)...)
+	s := startServe(t, backedUpFlags(folder)...)
 	s.wantProtections(true, true)
 	if !s.awaitGreenBackup().Waiting {
 		t.Error("the kept protections have turned a trial restore into a takeover")
@@ -111,7 +111,7 @@ func TestAnEarlierCopyKeepsNewerProtections(t *testing.T) {
 	wantContains(t, output, "Because of --exact")
 	wantStoredColours(t, 5, 5, 0)
 	wantContains(t, storedClaims(t), "Annabel")
-	serve(t).wantProtections(false, false)
+	startServe(t).wantProtections(false, false)
 }
 
 // The restore keeps what the newest whole copy has, and names the damage.
@@ -129,13 +129,13 @@ func TestAnEarlierCopyWithADamagedNewerOne(t *testing.T) {
 		}
 	}
 	restoreOutput(t, folder, "--at", at)
-	serve(t).wantProtections(true, false)
+	startServe(t).wantProtections(true, false)
 }
 
 // The operator has replaced a key that had leaked. Neither an earlier copy nor an old disk may bring it back.
 func TestAnEarlierCopyKeepsTheNewerSessionKey(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
-	s := serve(t, backedUpFlags(folder)...)
+	s := startServe(t, backedUpFlags(folder)...)
 	s.paint("ann", 0, 5)
 	s.stop()
 	at, oldDisk := thisMoment(t), copyDataDir(t, s.dir)
@@ -144,10 +144,10 @@ func TestAnEarlierCopyKeepsTheNewerSessionKey(t *testing.T) {
 	if err := os.Remove(keyFile); err != nil {
 		t.Fatal(err)
 	}
-	s = serve(t, backedUpFlags(folder)...)
+	s = startServe(t, backedUpFlags(folder)...)
 	forget := regexp.MustCompile(`--forget-session-key \w+`).FindString(s.mustCtl("status").stdout)
 	s.stop()
-	serve(t, append(backedUpFlags(folder), strings.Fields(forget)...)...).stop()
+	startServe(t, append(backedUpFlags(folder), strings.Fields(forget)...)...).stop()
 	for _, dir := range []string{t.TempDir(), oldDisk} {
 		wantLacks(t, restoreOutput(t, folder, "--at", at, "--data-dir", dir), "WARNING")
 		if readText(t, filepath.Join(dir, datadir.SessionKeyFile)) != readText(t, keyFile) {
@@ -159,14 +159,14 @@ func TestAnEarlierCopyKeepsTheNewerSessionKey(t *testing.T) {
 // Two servers have continued the board. The restore must say that it has not read the other one's decisions.
 func TestRestoreNamesNewerCopiesOfAnotherBoard(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "copy")
-	first := serve(t, backedUpFlags(folder)...)
+	first := startServe(t, backedUpFlags(folder)...)
 	first.paint("ann", 0, 5)
 	firstID := first.awaitGreenBackup().Board
 	first.stop()
-	second := serve(t, backedUpFlags(t.TempDir())...) // a node creates no board beside the first one's backup
+	second := startServe(t, backedUpFlags(t.TempDir())...) // a node creates no board beside the first one's backup
 	second.paint("bob", 0, 5)
 	second.stop()
-	second = serve(t, append(backedUpFlags(folder), "--data-dir", second.dir)...)
+	second = startServe(t, append(backedUpFlags(folder), "--data-dir", second.dir)...)
 	secondID := second.awaitGreenBackup().Board
 	second.stop()
 	restore := func(id string) string { return restoreOutput(t, folder, "--board", id, "--data-dir", t.TempDir()) }
@@ -211,7 +211,7 @@ func TestRestoreKeepsAnEventHidden(t *testing.T) {
 	s.settings("set", "--protect-add", "0,0,2,2")
 	s.stop()
 	events := func() (list []board.FinishedEvent) {
-		s = serve(t)
+		s = startServe(t)
 		s.ctlJSON(&list, "event", "list")
 		return list
 	}

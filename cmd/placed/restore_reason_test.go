@@ -9,7 +9,7 @@ import (
 
 // The time of the last restore decides which board continues a backup, and a webhook announces it.
 func TestTheReasonRestoredIsNoRestore(t *testing.T) {
-	s := serve(t, "--width=20", "--height=20")
+	s := startServe(t, "--width=20", "--height=20")
 	for _, c := range []struct{ title, why, stored string }{
 		{"One", "restored", "restored"},
 		{"Two", "restored: the title", "restored: the title"},

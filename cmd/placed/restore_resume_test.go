@@ -55,7 +55,7 @@ func openKeyspace(t *testing.T, flags []string) *cassandra.Store {
 // The restore dies twice while it ends a hidden event: before it stores the end job, and while that job clears tiles.
 func TestAResumedRestoreIntoCassandraKeepsThePauseAndTheAreas(t *testing.T) {
 	archive, old := filepath.Join(t.TempDir(), "backup.tar"), append(newKeyspace(t), "--create-schema")
-	s := serve(t, append(old, "--width=20", "--height=20")...)
+	s := startServe(t, append(old, "--width=20", "--height=20")...)
 	s.paint("Ann", 0, 5)
 	mustRun(t, "backup", archive, "--admin", s.admin, "--data-dir", s.dir)
 	s.mustCtl("event", "next", "--yes", "--wait")
@@ -80,7 +80,7 @@ func TestAResumedRestoreIntoCassandraKeepsThePauseAndTheAreas(t *testing.T) {
 	next = slices.Concat(next, []string{"--data-dir", s.dir})
 	output := restoreOutput(t, append(next, archive)...)
 	wantContains(t, output, "ended it again", "nodetool clearsnapshot --all -- "+keyspaceIn(old))
-	s = serve(t, next...)
+	s = startServe(t, next...)
 	if got := s.settings("get"); !got.Paused || len(got.Protected) != 1 || s.colours(1)[0] != 0 {
 		t.Errorf("got %+v, want an empty board with a pause and a protected area", got)
 	}

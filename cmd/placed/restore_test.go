@@ -20,7 +20,7 @@ import (
 // serveWithTrolls starts a board on which troll, vandal and ann have painted the first three tiles, and backs it up.
 func serveWithTrolls(t *testing.T) (s *testNode, archive string) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
-	s, archive = serve(t, "--width=20", "--height=20"), filepath.Join(t.TempDir(), "backup.tar")
+	s, archive = startServe(t, "--width=20", "--height=20"), filepath.Join(t.TempDir(), "backup.tar")
 	for x, user := range []string{"troll", "vandal", "ann"} {
 		s.paint(user, x, 5)
 	}
@@ -62,7 +62,7 @@ func TestRestoreAppliesNewerModeration(t *testing.T) {
 	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  removals: 1\n  rollbacks: 1\n")
 	wantStoredColours(t, 0, 0, 5)
 
-	s = serve(t)
+	s = startServe(t)
 	var jobs []board.Job
 	if s.ctlJSON(&jobs, "jobs"); len(jobs) != 2 || jobs[0].Placed != 1 || jobs[1].Placed != 1 {
 		t.Fatalf("got the jobs %+v, want two that have changed one tile each", jobs)
@@ -92,7 +92,7 @@ func TestRestoreKeepsWhatARemovedPlayerMadeLater(t *testing.T) {
 	s.stop()
 	for range 2 {
 		mustRun(t, "restore", archive, "--yes")
-		s = serve(t)
+		s = startServe(t)
 		var reports []board.Report
 		s.ctlJSON(&reports, "reports")
 		if len(reports) != 1 || reports[0].X != 2 {
@@ -115,7 +115,7 @@ func TestInterruptedRestoreKeepsModeration(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantStoredColours(t, 0, 0, 5)
-	s = serve(t)
+	s = startServe(t)
 	if jobs := s.mustCtl("-o", "json", "jobs").stdout; strings.Count(jobs, `"id"`) != 2 {
 		t.Errorf("want each job once: %s", jobs)
 	}
@@ -131,7 +131,7 @@ func TestUnfinishedRemovalGoesOnAfterAMove(t *testing.T) {
 	mustRun(t, "backup", archive+".2")
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	mustRun(t, "restore", archive+".2")
-	serve(t).wantRaid(1, true)
+	startServe(t).wantRaid(1, true)
 }
 
 // storeRemoval leaves a stopped board as a node does that dies right after it has accepted a removal.
@@ -162,7 +162,7 @@ func TestRestoreRepeatsNoPlannedWebhook(t *testing.T) {
 	s.stop()
 	t.Setenv("PLACED_WEBHOOKS", hooks.list("gone"))
 	for range 2 {
-		s = serve(t)
+		s = startServe(t)
 		eventually(t, "the closing", func() bool { return s.settings("get").Frozen })
 		s.stop() // sends what is left
 		mustRun(t, "restore", archive+".2", "--yes")

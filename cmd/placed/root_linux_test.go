@@ -43,7 +43,7 @@ func TestRootLeavesFilesToTheOwner(t *testing.T) {
 		}
 	}
 	t.Setenv("PLACED_DATA_DIR", link)
-	serve(t).stop()
+	startServe(t).stop()
 	check("serve")
 	if err := os.Symlink(outside, filepath.Join(dir, "board.link")); err != nil {
 		t.Fatal(err)

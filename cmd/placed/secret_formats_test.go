@@ -27,7 +27,7 @@ func TestSecretsAsEditorsSaveThem(t *testing.T) {
 			save(datadir.AdminTokenFile, secret+"\n")
 			save(datadir.SessionKeyFile, strings.Repeat("cd", 32)+"\n")
 			t.Setenv("PLACED_DATA_DIR", dir)
-			s := serve(t, "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
+			s := startServe(t, "--store", "mem", "--drain-notice", "0s", "--tls-cert", cert, "--tls-key", key)
 			if r := s.ctl("--admin-ca", cert, "status"); r.code != 0 {
 				t.Errorf("ctl status: %+v", r)
 			}

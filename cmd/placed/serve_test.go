@@ -2,7 +2,6 @@ package main
 
 import (
 	"net/http"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -10,18 +9,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kong"
-
-	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
 // TestDrainNotice: a stopping node waits for the notice to end, and the drain timeout starts afterwards. TestDrain in transport/ checks
 // what the node answers meanwhile.
 func TestDrainNotice(t *testing.T) {
-	s := serve(t, "--store", "mem", "--drain-notice", "1s")
+	s := startServe(t, "--store", "mem", "--drain-notice", "1s")
 	began := time.Now()
 	if code := s.stop(); code != 0 {
 		t.Errorf("code %d: %s", code, s.stderr.String())
@@ -36,7 +32,7 @@ func TestDrainNotice(t *testing.T) {
 
 // TestServeOnLoopback: serve prints working addresses and how to let others in, keeps its secrets private, and exits with code 0.
 func TestServeOnLoopback(t *testing.T) {
-	s := serve(t, "--width", "300", "--cooldown", "90s")
+	s := startServe(t, "--width", "300", "--cooldown", "90s")
 	out := s.stdout.String()
 	wantContains(t, out, "300x1000", "1m30s", s.dir, "admin-token", "--listen :")
 	if strings.Contains(s.stderr.String(), "WARN") {
@@ -87,13 +83,13 @@ func TestStartupBehindAProxy(t *testing.T) {
 func TestStartupInACluster(t *testing.T) {
 	t.Setenv("PLACED_SESSION_KEY", strings.Repeat("ab", 32))
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote)
+	owner := startServe(t, "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote)
 	for _, node := range []*testNode{edge, owner} {
 		node.stop()
 		wantContains(t, node.stdout.String(), "  cluster ")
 		wantLacks(t, node.stdout.String(), "For the phones in the room")
-		wantLacks(t, node.stdout.String(), newcomerTips)
+		wantLacks(t, node.stdout.String(), serve.NewcomerTips)
 	}
 }
 
@@ -170,91 +166,11 @@ func TestStartupErrors(t *testing.T) {
 	}
 }
 
-func TestServeWarnsOfForgottenFlags(t *testing.T) {
-	for flags, want := range map[string]string{
-		"":                                  "",
-		"--store cassandra --create-schema": "",
-		"--gossip-listen 127.0.0.1:7946":    "",
-		"--gossip-listen 192.0.2.1:7946 --remote-listen 192.0.2.1:77": "",
-		"--edge-of 192.0.2.1:7947 --advertise 192.0.2.2":              "",
-		"--remote-listen 192.0.2.1:7947":                              "add --gossip-listen",
-		"--gossip-listen 192.0.2.1:7946":                              "Set --remote-listen",
-	} {
-		var command serveCommand
-		if _, err := kong.Must(&command).Parse(strings.Fields(flags)); err != nil { // only parses: nothing is started
-			t.Fatal(err)
-		}
-		if got := strings.Join(command.forgottenFlags(), "\n"); want == "" && got != "" || !strings.Contains(got, want) {
-			t.Errorf("%s: got %q, want %q", flags, got, want)
-		}
-	}
-}
-
-// A listener on one address cannot be reached as localhost.
-func TestServePrintsAnAddressThatWorks(t *testing.T) {
-	for address, want := range map[string]string{"127.0.0.1": "localhost", "::1": "localhost", "::": "localhost", "127.0.0.2": "127.0.0.2", "192.0.2.1": "192.0.2.1"} {
-		if got := boardHosts(netip.MustParseAddr(address))[0]; got != want {
-			t.Errorf("listening on %s: got %s first, want %s", address, got, want)
-		}
-	}
-}
-
-// TestServeWarnsOfFlagsForANewBoard: a board that exists keeps its size, and serve warns about that.
-func TestServeWarnsOfFlagsForANewBoard(t *testing.T) {
-	current := board.DefaultSettings()
-	current.Width, current.CooldownMs = 300, 90_000
-	for _, c := range []struct {
-		command serveCommand
-		want    string
-	}{
-		{serveCommand{Width: 300, Height: 1000, Cooldown: 90 * time.Second, RegionSize: 100}, ""},
-		{serveCommand{Width: 1000, Height: 1000, Cooldown: 5 * time.Minute, RegionSize: 100}, ""},
-		{serveCommand{Width: 500, Height: 400, Cooldown: time.Second, RegionSize: 200}, "--width, --height, --cooldown, --region-size changed nothing"},
-	} {
-		var out strings.Builder
-		c.command.warnIgnoredFlags(&terminal.Streams{Err: &out}, current)
-		if got := out.String(); c.want == "" && got != "" || !strings.Contains(got, c.want) {
-			t.Errorf("%+v: got %q, want %q", c.command, got, c.want)
-		}
-	}
-}
-
 // TestNewBoardTakesAPalette: a palette never shrinks, so only a new board can have fewer colours than the default.
 func TestNewBoardTakesAPalette(t *testing.T) {
-	s := serve(t, "--store", "mem", "--palette-file", tempFile(t, "two.hex", "ffffff\n000000\n"))
+	s := startServe(t, "--store", "mem", "--palette-file", tempFile(t, "two.hex", "ffffff\n000000\n"))
 	current := s.settings("get").Settings
 	if len(current.Palette) != 2 || current.Palette[1].RGB != 0 {
 		t.Errorf("got %+v, want white and black", current.Palette)
-	}
-	for text, want := range map[string]bool{"ffffff\n000000\n": false, "ffffff\nff0000\n": true} {
-		var out strings.Builder
-		command := serveCommand{Width: 1000, Height: 1000, RegionSize: 100, PaletteFile: tempFile(t, "palette.hex", text)}
-		command.warnIgnoredFlags(&terminal.Streams{Err: &out}, current)
-		if got := strings.Contains(out.String(), "--palette-file"); got != want {
-			t.Errorf("%q on an existing board: got the warning %q", text, &out)
-		}
-	}
-}
-
-// TestSmallMachinesGetMoreThreads: with too few threads, placements wait behind long work.
-func TestSmallMachinesGetMoreThreads(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
-	for _, tc := range []struct {
-		store, variable string
-		cores, want     int
-	}{
-		{store: "pebble", cores: 2, want: 4},
-		{store: "cassandra", cores: 2, want: 6},
-		{store: "pebble", cores: 8, want: 8},
-		{store: "pebble", variable: "2", cores: 2, want: 2},
-	} {
-		t.Setenv("GOMAXPROCS", tc.variable)
-		runtime.GOMAXPROCS(tc.cores)
-		var c serveCommand
-		c.Store = tc.store
-		c.useEnoughThreads()
-		if got := runtime.GOMAXPROCS(0); got != tc.want {
-			t.Errorf("%+v: got %d threads", tc, got)
-		}
 	}
 }

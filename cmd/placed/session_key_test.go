@@ -15,7 +15,7 @@ func TestWrongSessionKeyIsReported(t *testing.T) {
 	old, dir, archive := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "board.tar")
 	warningsIn := func(dir string, flags ...string) string {
 		t.Setenv("PLACED_DATA_DIR", dir)
-		node := serve(t, flags...)
+		node := startServe(t, flags...)
 		defer node.stop()
 		var status board.Status
 		node.ctlJSON(&status, "status")

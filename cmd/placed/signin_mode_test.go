@@ -29,7 +29,7 @@ func TestSignInIsRemembered(t *testing.T) {
 	start := func(dir, want string, args ...string) *testNode {
 		t.Helper()
 		t.Setenv("PLACED_DATA_DIR", dir)
-		s := serve(t, args...)
+		s := startServe(t, args...)
 		if got := s.signInMode(); got != want {
 			t.Errorf("%v: got mode %s, want %s", args, got, want)
 		}
@@ -90,9 +90,9 @@ func TestRememberedSignInNeedsItsFlags(t *testing.T) {
 	} {
 		t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 		t.Setenv("PLACED_JWT_SECRET", key)
-		serve(t, append(c.flags, "--auth", mode)...).stop()
+		startServe(t, append(c.flags, "--auth", mode)...).stop()
 		wantExit(t, runPlaced(t.Context(), freePorts...), 2, "--auth="+mode, c.missing)
-		s := serve(t, c.flags...)
+		s := startServe(t, c.flags...)
 		if got := s.signInMode(); got != mode {
 			t.Errorf("with its flags, but without --auth=%s: got mode %s", mode, got)
 		}

@@ -23,7 +23,7 @@ import (
 // TestTLSFromEndToEnd plays over TLS: the Go client signs in, mirrors the board and places a tile, which another one sees.
 func TestTLSFromEndToEnd(t *testing.T) {
 	pair := testcert.Written(t, t.TempDir())
-	s := serve(t, "--width", "100", "--height", "100", "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile)
+	s := startServe(t, "--width", "100", "--height", "100", "--tls-cert", pair.CertFile, "--tls-key", pair.KeyFile)
 	ctx, cancel := context.WithTimeout(t.Context(), requestTimeout)
 	defer cancel()
 	dial := func(name string) *client.Session {
@@ -118,7 +118,7 @@ func TestJWTFromEndToEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	keyFile := testfile.Temp(t, "provider.pem", pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}))
-	s := serve(t, "--width", "100", "--height", "100", "--store", "mem", "--auth", "jwt",
+	s := startServe(t, "--width", "100", "--height", "100", "--store", "mem", "--auth", "jwt",
 		"--jwt-alg", "EdDSA", "--jwt-key-file", keyFile, "--jwt-issuer", "https://login.example.org", "--jwt-audience", "placed", "--jwt-claim", "preferred_username")
 	token := func(key ed25519.PrivateKey) string {
 		text, err := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 )
 
 // The tests of this file check that a command says which part of its job it has skipped, and why.
@@ -24,21 +25,21 @@ func TestInviteListNamesWhatItLeavesOut(t *testing.T) {
 func TestRestoreSaysThatItKeptTheSignIn(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", t.TempDir())
 	archive := filepath.Join(t.TempDir(), "open.tar")
-	serve(t).stop()
+	startServe(t).stop()
 	mustRun(t, "backup", archive)
-	serve(t, "--auth", "invite").stop()
+	startServe(t, "--auth", "invite").stop()
 	wantContains(t, runPlaced(t.Context(), "restore", archive, "--yes").stdout, "  the sign-in mode\n")
 }
 
 func TestServeNamesFilesThatItCannotWrite(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("PLACED_DATA_DIR", dir)
-	for _, name := range []string{hostLinkFile, datadir.MetricsTokenFile} {
+	for _, name := range []string{serve.HostLinkFile, datadir.MetricsTokenFile} {
 		if err := os.Symlink(filepath.Join(dir, "missing", name), filepath.Join(dir, name)); err != nil { // even root cannot write there
 			t.Fatal(err)
 		}
 	}
-	s := serve(t, "--store", "mem")
+	s := startServe(t, "--store", "mem")
 	eventually(t, "the warning", func() bool { return strings.Contains(s.stderr.String(), "cannot save the host's link") })
 	wantContains(t, s.stderr.String(), "does not exist", "cannot write a metrics token")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/internal/testkit/testport"
 )
 
@@ -31,10 +32,10 @@ func (s *testNode) awaitStoreDown(want bool) {
 
 // An edge's store is its owner. The operators' page must keep working without it.
 func TestEdgeNamesTheOutage(t *testing.T) {
-	t.Setenv(joinSecretVariable, otherSecret)
+	t.Setenv(serve.JoinSecretVariable, otherSecret)
 	remote := testport.Command.Free(t)
-	owner := serve(t, "--width=20", "--height=20", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
-	edge := serve(t, "--edge-of", remote)
+	owner := startServe(t, "--width=20", "--height=20", "--gossip-listen=127.0.0.1:0", "--remote-listen", remote)
+	edge := startServe(t, "--edge-of", remote)
 	edge.wantOutageNamed(false)
 	owner.stop()
 	edge.awaitStoreDown(true)

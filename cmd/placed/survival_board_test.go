@@ -43,7 +43,7 @@ func newUsedBoard(t *testing.T) *usedBoard {
 }
 
 func (b *usedBoard) start(flags ...string) {
-	b.testNode = serve(b.t, append(flags, "--trusted-proxies=127.0.0.1/32")...)
+	b.testNode = startServe(b.t, append(flags, "--trusted-proxies=127.0.0.1/32")...)
 }
 
 // do runs a command of placed ctl whose arguments have no spaces.

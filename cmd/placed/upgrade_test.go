@@ -22,7 +22,7 @@ func wantLacks(t *testing.T, got string, words ...string) {
 func TestNewBoardStartsInTheNewestFormat(t *testing.T) {
 	t.Setenv("PLACED_DATA_DIR", filepath.Join(t.TempDir(), "data"))
 	t.Setenv("PLACED_HOLD_LEVEL", "") // as in an emptied line of /etc/placed.env
-	s := serve(t, "--saved-turns=3")
+	s := startServe(t, "--saved-turns=3")
 	var status board.Status
 	s.ctlJSON(&status, "status")
 	if want := (board.UpgradeReport{Level: migrate.Newest()}); status.Upgrade != want {

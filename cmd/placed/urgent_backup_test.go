@@ -69,7 +69,7 @@ func TestProtectionsAreCopiedAtOnce(t *testing.T) {
 			}
 			before := logsIn(t, folder)
 			if c.atEdge != nil {
-				c.atEdge(&b, serve(t, "--edge-of", remote))
+				c.atEdge(&b, startServe(t, "--edge-of", remote))
 			} else {
 				b.do(c.command)
 			}
@@ -86,7 +86,7 @@ func TestProtectionsAreCopiedAtOnce(t *testing.T) {
 // Otherwise a busy board would send a log every second.
 func TestOrdinaryPlayWaitsForTheInterval(t *testing.T) {
 	folder := t.TempDir()
-	s := serve(t, "--width=50", "--height=50", "--cooldown=0s", "--backup-to", folder, "--backup-to-every=1h")
+	s := startServe(t, "--width=50", "--height=50", "--cooldown=0s", "--backup-to", folder, "--backup-to-every=1h")
 	eventually(t, "the first copy", func() bool { return s.backupStatus().Copied })
 	before := logsIn(t, folder) + 1
 	var invite client.Invitation
@@ -155,7 +155,7 @@ func newGuardedBoard(t *testing.T) *guardedBoard {
 func (b *guardedBoard) start(t *testing.T, dir string, flags ...string) {
 	t.Setenv("PLACED_DATA_DIR", dir)
 	defer os.Unsetenv("PLACED_DATA_DIR")
-	b.testNode = serve(t, append(flags, "--trusted-proxies=127.0.0.1/32")...)
+	b.testNode = startServe(t, append(flags, "--trusted-proxies=127.0.0.1/32")...)
 }
 
 // do runs a command of placed ctl, and returns its JSON without spaces.

@@ -71,9 +71,9 @@ func TestWebhooksOfTwoNodes(t *testing.T) {
 	hooks, remote := startHookServer(t), testport.Command.Free(t)
 	t.Setenv("PLACED_WEBHOOKS", hooks.list("gone"))
 	t.Setenv("PLACED_PUBLIC_URL", "https://board.example.org/")
-	owner := serve(t, "--width", "100", "--height", "100", "--public-metrics", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
+	owner := startServe(t, "--width", "100", "--height", "100", "--public-metrics", "--gossip-listen", "127.0.0.1:0", "--remote-listen", remote)
 	t.Setenv("PLACED_DATA_DIR", owner.dir) // the edge needs the owner's session key
-	edge := serve(t, "--public-metrics", "--edge-of", remote)
+	edge := startServe(t, "--public-metrics", "--edge-of", remote)
 	place(t, owner.login("eve"), client.PostRequest{X: 1, Y: 1, Colour: 3})
 	ann := (&deskNode{t: t, url: edge.board}).player("ann")
 	eventually(t, "the edge to know the tile", func() bool {
@@ -92,7 +92,7 @@ func TestWebhooksOfTwoNodes(t *testing.T) {
 	edge.stop()
 	owner.stop()
 
-	again := serve(t)
+	again := startServe(t)
 	again.mustCtl("settings", "set", "--no-frozen")
 	again.stop() // sends what is left
 	types, bodies := hooks.received()

@@ -63,6 +63,7 @@ var nodeLayers = []string{"ops", "query", "membership", "fitness", "router", "st
 
 // commandImports has the packages below cmd/placed/internal/. For their other imports, see the row "cmd" of folderImports.
 var commandImports = map[string][]string{
+	"serve":    {"node", "cassandraflags", "cmdline", "ctl", "datadir", "join", "parse", "terminal", "transfer"},
 	"node":     {"ctl", "datadir", "join", "parse", "terminal", "transfer"},
 	"transfer": {"cassandraflags", "ctl", "datadir", "parse", "terminal"},
 	"ctl":      {"datadir", "parse", "terminal"},
