@@ -241,7 +241,7 @@ generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, do
 
 .PHONY: contract
 contract: ## update the lists of what the manual promises to programs
-	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./archive/site ./bench -run '^TestReleased' -update
+	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./services/archive/site ./bench -run '^TestReleased' -update
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium

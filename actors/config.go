@@ -8,8 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
@@ -100,3 +101,6 @@ func (c *Config) Validate() error {
 	}
 	return errors.Join(append(errs, c.Board.Validate())...)
 }
+
+// MessageVersion is the version of the messages between nodes. Nodes work together only if their versions are equal.
+const MessageVersion = envelope.Version

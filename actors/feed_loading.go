@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"

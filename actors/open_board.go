@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/placed-board/placed/actors/internal/node"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )

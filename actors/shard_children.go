@@ -8,8 +8,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/internal/router"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/internal/router"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/subscriber"

@@ -3,7 +3,7 @@ package actors
 import (
 	"slices"
 
-	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/cluster"

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/internal/router"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"

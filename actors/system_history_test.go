@@ -12,7 +12,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/query"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )

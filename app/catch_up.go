@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/services/history"
 )
 
 // catchUpWaitMax is how long a request waits for the store in CatchUp. After that, the node answers from the memory

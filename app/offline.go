@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/groups"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/groups"
+	"github.com/placed-board/placed/services/people/networks"
 )
 
 // Offline has the services that moderate a board which no node serves. A restore uses them.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/history/ranking"
+	"github.com/placed-board/placed/services/history/ranking"
 )
 
 // The calls with which a node copies the saved rankings of another. Requests and offers travel as JSON, parts as bytes.

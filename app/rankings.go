@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/ranking"
-	"github.com/placed-board/placed/history/ranking/score"
-	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/services/history/ranking"
+	"github.com/placed-board/placed/services/history/ranking/score"
+	"github.com/placed-board/placed/services/people/groups"
 	"github.com/placed-board/placed/store"
 )
 

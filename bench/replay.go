@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // Limits and sizes of a replay.

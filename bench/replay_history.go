@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // historyRowsMax limits a replay. A row takes about 24 bytes of memory.

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/services/archive"
 )
 
 func historyFile(t *testing.T, lines ...string) string {

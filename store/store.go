@@ -74,13 +74,13 @@ func BanIndex() Partition { return Partition{Class: ClassBanIndex} }
 // Events returns the partition of the event journal.
 func Events() Partition { return Partition{Class: ClassEvents} }
 
-// Groups returns the partition of package people/groups.
+// Groups returns the partition of package services/people/groups.
 func Groups() Partition { return Partition{Class: ClassGroups} }
 
 // NamedUsersJournals is how many partitions ClassNamedUsers has.
 const NamedUsersJournals = 4
 
-// NamedUsers returns one of the partitions of package people/internal/named.
+// NamedUsers returns one of the partitions of package services/people/internal/named.
 func NamedUsers(n int) Partition { return Partition{ClassNamedUsers, uint16(n)} }
 
 // String returns the partition's name, as "shard/17".

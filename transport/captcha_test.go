@@ -10,7 +10,7 @@ import (
 
 	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/internal/testkit/testprovider"
-	"github.com/placed-board/placed/people/captchas"
+	"github.com/placed-board/placed/services/people/captchas"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"

@@ -13,10 +13,10 @@ import (
 	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/internal/traffic"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/groups"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/groups"
+	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/atlas"
@@ -57,7 +57,7 @@ type BoardReader interface {
 	SetDemand(read func() duty.Demand)
 }
 
-// Archive has the finished events and their atlases (package archive/site).
+// Archive has the finished events and their atlases (package services/archive/site).
 type Archive interface {
 	atlas.Source
 	past.Events

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/wire"

@@ -2,7 +2,7 @@ package transport
 
 import (
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/services/people/groups"
 	"github.com/placed-board/placed/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )

@@ -13,8 +13,8 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 )
 
 func (p *party) pictures(query string) []moderation.Party {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 )
 

@@ -3,7 +3,7 @@ package shard
 import (
 	"slices"
 
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 )
 

@@ -8,7 +8,7 @@ package subscriber
 
 import (
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/coretest"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )

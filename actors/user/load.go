@@ -1,7 +1,7 @@
 package user
 
 import (
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/actors/internal/coretest"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
 )

@@ -8,9 +8,9 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/people/corrections"
+	"github.com/placed-board/placed/services/history"
+	"github.com/placed-board/placed/services/people/corrections"
 	"github.com/placed-board/placed/store"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people/corrections"
+	"github.com/placed-board/placed/services/people/corrections"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/pebble"
 )

@@ -17,7 +17,7 @@ type Report struct {
 	// NamesAndInvites counts the kept names and invites, and the uses of sign-in links. These are not protections.
 	NamesAndInvites int
 	// ReportDecisions counts the staff's kept decisions about the reports that players send to moderators
-	// (package people/reports).
+	// (package services/people/reports).
 	ReportDecisions int
 	// ReplacedWasUpToDate is set if the replaced board knew all that the backup and the newest copy know about people.
 	// Otherwise the replaced board is outdated, unrelated, unreadable or absent, so later decisions may be lost.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people/corrections"
+	"github.com/placed-board/placed/services/people/corrections"
 )
 
 // This file keeps the corrected title of an event that the target has ended with a different job (see events.go).

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/groups"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/groups"
+	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/store"
 )
 

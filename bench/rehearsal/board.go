@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
-	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )

@@ -42,30 +42,30 @@ func (c cost) functions() *regexp.Regexp {
 var costs = []cost{
 	{
 		name: "the film",
-		own:  []string{`placed/archive\.`, `transfer\.exporter`},
+		own:  []string{`services/archive\.`, `transfer\.exporter`},
 	},
 	{
 		name: "the slider",
-		own:  []string{`pastboard\.`, `history/past\.`, `transport/past\.`, `CompressIfSmaller`},
+		own:  []string{`pastboard\.`, `services/history/past\.`, `transport/past\.`, `CompressIfSmaller`},
 	},
 	{
 		name: "rankings",
-		own:  []string{`history/ranking[./]`, `Rankings`, `OwnRanks`},
+		own:  []string{`services/history/ranking[./]`, `Rankings`, `OwnRanks`},
 	},
 	{
 		name: "the moderator",
 		own: []string{
-			`placed/moderation\.`, `transport/admin[./]`, `history/jobplan\.\(\*Rollback\)`, `history/painters\.`,
+			`services/moderation\.`, `transport/admin[./]`, `services/history/jobplan\.\(\*Rollback\)`, `services/history/painters\.`,
 			`history\.AffectedBy`, `history\.CountChanged`,
 		},
 	},
 	{
 		name: "the event stream",
-		own:  []string{`transport/stream\.`, `history/stream\.\(\*Follower\)`, `history/stream\.Reader`},
+		own:  []string{`transport/stream\.`, `services/history/stream\.\(\*Follower\)`, `services/history/stream\.Reader`},
 	},
 	{
 		name: "groups",
-		own:  []string{`transport/groups\.`, `people/groups\.`},
+		own:  []string{`transport/groups\.`, `services/people/groups\.`},
 	},
 	{
 		name: "cards",
@@ -73,7 +73,7 @@ var costs = []cost{
 	},
 	{
 		name: "newcomers' names and networks",
-		own:  []string{`PostLogin`, `postAnonymous`, `people/networks\.`},
+		own:  []string{`PostLogin`, `postAnonymous`, `services/people/networks\.`},
 	},
 	{
 		name: "viewers",

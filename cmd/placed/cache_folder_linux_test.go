@@ -16,8 +16,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/testkit/smalldisk"
+	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )

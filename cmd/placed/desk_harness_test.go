@@ -23,7 +23,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/internal/testkit/apidoc"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 )
 
 // raid lets count new players paint the first tiles of row 0, and returns their names.

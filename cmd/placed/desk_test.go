@@ -14,7 +14,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/people/reports"
+	"github.com/placed-board/placed/services/people/reports"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/store"
 )
 

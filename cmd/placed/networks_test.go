@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/pebble"
 )

@@ -18,11 +18,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // ownerWithEdge is an owner that can restart, and an edge that keeps running meanwhile.

@@ -12,7 +12,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/app/apptest"
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )

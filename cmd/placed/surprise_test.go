@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // A host stamps a picture that reaches outside the open area. Nobody finds that part until it opens.

@@ -197,8 +197,8 @@ func readSurvivalTable(t *testing.T) map[string][]string {
 var storedKinds = []struct{ files, prefix, pattern string }{
 	{"store/*.go", "", `(?m)^\t(Class\w+) +Class =`},
 	{"store/claims.go", "", `(?m)^\t(\w+Prefix) += "`},
-	{"people/internal/event/*.go", "people:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
-	{"people/groups/internal/event/*.go", "groups:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
+	{"services/people/internal/event/*.go", "people:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
+	{"services/people/groups/internal/event/*.go", "groups:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
 	{"cmd/placed/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"|DataDir, "([\w.-]+)"\)`},
 	{"cmd/placed/internal/*/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"`},
 }

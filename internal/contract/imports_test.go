@@ -47,15 +47,15 @@ var folderImports = map[string][]string{
 
 // coreImports has the cores, which are the packages beside the shells in actors/. All of them may also import board and store.
 var coreImports = map[string][]string{
-	"actors/envelope":   {"actors/subscriber", "actors/feed", "actors/region", "actors/shard", "actors/user", "wire"},
-	"actors/subscriber": {"actors/feed", "actors/user", "actors/partition", "wire"},
-	"actors/feed":       {"actors/region", "actors/partition", "wire"},
-	"actors/region":     {"actors/shard", "actors/partition"},
-	"actors/shard":      {"actors/user", "actors/partition"},
-	"actors/user":       {"actors/partition", "wire"},
-	"actors/settings":   {"actors/partition"},
-	"actors/partition":  {},
-	"actors/crashpoint": {},
+	"actors/internal/envelope":  {"actors/subscriber", "actors/feed", "actors/region", "actors/shard", "actors/user", "wire"},
+	"actors/subscriber":         {"actors/feed", "actors/user", "actors/internal/partition", "wire"},
+	"actors/feed":               {"actors/region", "actors/internal/partition", "wire"},
+	"actors/region":             {"actors/shard", "actors/internal/partition"},
+	"actors/shard":              {"actors/user", "actors/internal/partition"},
+	"actors/user":               {"actors/internal/partition", "wire"},
+	"actors/settings":           {"actors/internal/partition"},
+	"actors/internal/partition": {},
+	"actors/crashpoint":         {},
 }
 
 // nodeLayers has the packages in actors/internal/. Each may import the cores and the packages after it, but not actors itself.

@@ -17,7 +17,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/internal/testkit/testwait"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )

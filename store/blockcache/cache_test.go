@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/historytest"
+	"github.com/placed-board/placed/services/history/historytest"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/cassandra/cassandratest"
 )

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/revive"

@@ -9,9 +9,9 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
-	peoplegroups "github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/services/people"
+	peoplegroups "github.com/placed-board/placed/services/people/groups"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/admin/operate"

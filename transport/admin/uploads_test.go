@@ -18,7 +18,7 @@ import (
 
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"

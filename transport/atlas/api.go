@@ -1,5 +1,5 @@
 // Package atlas serves the list of finished events and their atlases, below /archive/.
-// An atlas is the small web site of one event, which package archive/site builds as an uncompressed ZIP file.
+// An atlas is the small web site of one event, which package services/archive/site builds as an uncompressed ZIP file.
 //
 // Begin with API.GetFile.
 package atlas
@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/transport/problem"
 )
 
-// Source has the pages of finished events, and of the current one while it is closed (package archive/site).
+// Source has the pages of finished events, and of the current one while it is closed (package services/archive/site).
 type Source interface {
 	// FinishedEvents returns the events before the current one, oldest first.
 	FinishedEvents(ctx context.Context) ([]board.FinishedEvent, error)

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/logo"
 	"github.com/placed-board/placed/transport/problem"

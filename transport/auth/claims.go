@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/transport/limit"
 )
 

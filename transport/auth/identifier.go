@@ -10,7 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/reload"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/auth/oauth"
 	"github.com/placed-board/placed/transport/limit"

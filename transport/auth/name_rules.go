@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -3,7 +3,7 @@ package auth
 import (
 	"net/http"
 
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/transport/limit"
 )
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/people/networks"
+	"github.com/placed-board/placed/services/people/names"
+	"github.com/placed-board/placed/services/people/networks"
 )
 
 // Player tells the actors about a person who places tiles. Every API gets these facts here, and decides nothing itself.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/limit"
 )

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/problem"
 )

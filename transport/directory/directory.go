@@ -16,7 +16,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/groups"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/respond"
@@ -33,7 +33,7 @@ const (
 	queueMax       = 32     // pages that may wait while one is computed; further requests get "busy"
 )
 
-// Groups knows the groups and their templates (package people/groups).
+// Groups knows the groups and their templates (package services/people/groups).
 type Groups interface {
 	// List returns the groups for which keep reports true.
 	List(ctx context.Context, keep func(*board.Group) bool) ([]board.GroupSummary, error)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/artwork"
+	"github.com/placed-board/placed/services/people/groups/artwork"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"

@@ -31,7 +31,7 @@ type Source interface {
 	Own(ctx context.Context, query board.OwnRanksQuery) (board.OwnRanks, error)
 }
 
-// Groups knows which groups are listed in the directory (package people/groups).
+// Groups knows which groups are listed in the directory (package services/people/groups).
 type Groups interface {
 	// Known returns a group as this node has it now, or the zero Group.
 	Known(id board.GroupID) board.Group

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/wire"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/internal/storeio"
-	"github.com/placed-board/placed/actors/partition"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/board"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/idempotency"
+	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/store"
 )
 

@@ -30,8 +30,8 @@ import (
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/stream"
 	"github.com/placed-board/placed/internal/upkeep"
+	"github.com/placed-board/placed/services/history/stream"
 	"github.com/placed-board/placed/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/painters"
+	"github.com/placed-board/placed/services/history/painters"
 	"github.com/placed-board/placed/store"
 )
 

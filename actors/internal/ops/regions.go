@@ -3,11 +3,11 @@ package ops
 import (
 	"context"
 
+	"github.com/placed-board/placed/actors/internal/balance"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/query"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/balance"
 )
 
 // Regions returns the regions of the board, row by row, with their owners and placements per second as this node sees

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/jobplan"
+	"github.com/placed-board/placed/services/history/jobplan"
 )
 
 // Stamp starts a job that puts a picture on the board. The caller has checked that the picture fits.

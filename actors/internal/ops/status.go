@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/internal/router"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/services/history/verify"
 )
 
 // ShardCountTimeout is how long Unfinished waits for the shards to count their placements.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/painters"
-	"github.com/placed-board/placed/internal/timing"
+	"github.com/placed-board/placed/services/history/painters"
+	"github.com/placed-board/placed/services/history/timing"
 )
 
 // Timing compares the timing of a user's placements with an ordinary player's, which helps to spot bots. If user is "",

@@ -4,7 +4,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/services/history"
 )
 
 // beneathMax is how many searches a beneathCache remembers. One more evicts the least recently used.

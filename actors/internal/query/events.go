@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/stream"
+	"github.com/placed-board/placed/services/history/stream"
 	"github.com/placed-board/placed/store"
 )
 

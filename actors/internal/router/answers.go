@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/subscriber"

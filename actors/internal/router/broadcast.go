@@ -3,9 +3,9 @@ package router
 import (
 	"time"
 
-	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/envelope"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/actors/subscriber"
 	"github.com/placed-board/placed/board"

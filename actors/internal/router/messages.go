@@ -2,7 +2,7 @@ package router
 
 import (
 	"github.com/placed-board/placed/actors/feed"
-	"github.com/placed-board/placed/actors/partition"
+	"github.com/placed-board/placed/actors/internal/partition"
 	"github.com/placed-board/placed/board"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/placed-board/placed/actors/envelope"
 	"github.com/placed-board/placed/actors/feed"
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/actors/region"
 	"github.com/placed-board/placed/actors/settings"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/placed-board/placed/actors/envelope"
+	"github.com/placed-board/placed/actors/internal/envelope"
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 )

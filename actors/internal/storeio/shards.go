@@ -10,7 +10,7 @@ import (
 
 	"github.com/placed-board/placed/actors/shard"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/jobplan"
+	"github.com/placed-board/placed/services/history/jobplan"
 	"github.com/placed-board/placed/store"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/past"
+	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store"
 )
 
@@ -163,7 +163,7 @@ func (p *painter) userRow(player int) store.Row {
 	return store.Row{Key: string(last.User), Value: row.AppendTo(nil)}
 }
 
-// writeNetworks gives each player a network of their own, in the released format of package people/networks.
+// writeNetworks gives each player a network of their own, in the released format of package services/people/networks.
 // Without these rows, every player would cost the node as much as a newcomer.
 func (p *painter) writeNetworks(ctx context.Context) error {
 	// The first placement has made the salt. If the history is very long, another has replaced it.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
 )
 

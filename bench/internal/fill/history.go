@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 const (

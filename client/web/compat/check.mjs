@@ -12,7 +12,7 @@ import { styleUses } from "./styles.mjs";
 import { lacking } from "./support.mjs";
 
 const web = fileURLToPath(new URL("..", import.meta.url));
-const atlas = join(web, "../../archive/site");
+const atlas = join(web, "../../services/archive/site");
 const read = (path) => readFileSync(path, "utf8");
 const isUnsupported = ({ key }) => lacking(key).length > 0;
 const lineOf = ({ path, offset }) => read(path).slice(0, offset).split("\n").length;

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/placed-board/placed/internal/timing"
+	"github.com/placed-board/placed/services/history/timing"
 )
 
 // readTiming compares how many placements the timing of the latest painter covers. Nobody paints like a program.

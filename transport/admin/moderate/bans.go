@@ -9,9 +9,9 @@ import (
 	"strconv"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/moderation"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/people"
-	peoplegroups "github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/services/people"
+	peoplegroups "github.com/placed-board/placed/services/people/groups"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/groups"

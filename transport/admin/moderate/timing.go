@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/timing"
+	"github.com/placed-board/placed/services/history/timing"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/naming"

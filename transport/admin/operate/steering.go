@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/moderation"
+	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/people"
-	"github.com/placed-board/placed/people/groups"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/groups"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/httpjson"

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/internal/pasted"
+	"github.com/placed-board/placed/services/people/names"
+	"github.com/placed-board/placed/services/people/pasted"
 	"github.com/placed-board/placed/transport/httpjson"
 )
 

@@ -9,9 +9,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/guestlist"
-	"github.com/placed-board/placed/internal/pasted"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/guestlist"
+	"github.com/placed-board/placed/services/people/pasted"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/problem"

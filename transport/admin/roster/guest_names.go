@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 // ListedGuest is one guest of a pasted list.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/admin/internal/staff"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/httpjson"

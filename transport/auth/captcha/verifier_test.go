@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/placed-board/placed/people/captchas"
+	"github.com/placed-board/placed/services/people/captchas"
 	"github.com/placed-board/placed/store/mem"
 )
 

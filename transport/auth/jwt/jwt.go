@@ -9,8 +9,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/reload"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 func init() {

@@ -17,10 +17,10 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
-	"github.com/placed-board/placed/history/historytest"
-	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/filewarn"
+	"github.com/placed-board/placed/services/history"
+	"github.com/placed-board/placed/services/history/historytest"
+	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/internal/picture"

@@ -11,7 +11,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/names"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 type banCommand struct {

@@ -14,8 +14,8 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/names"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/transport/problem"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
 )
 
 func TestExpiredInvitesTakeNeitherNameNorRoom(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/safefile"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 type rollbackCommand struct {

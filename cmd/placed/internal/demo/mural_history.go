@@ -5,8 +5,8 @@ import (
 	"iter"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/auth"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/store/mem"
 )
 

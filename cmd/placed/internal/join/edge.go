@@ -13,8 +13,8 @@ import (
 
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/remote"
 )

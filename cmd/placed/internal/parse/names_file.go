@@ -6,10 +6,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/guestlist"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/textfile"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/people"
+	"github.com/placed-board/placed/services/people/guestlist"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 // namesFileLinesMax bounds a file of names. It is more than a board has invites. A longer file is refused.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
@@ -20,6 +19,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/internal/secretfile"
+	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )

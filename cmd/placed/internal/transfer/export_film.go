@@ -14,11 +14,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/history"
 	"github.com/placed-board/placed/internal/safefile"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history"
 )
 
 // film writes a gif, a video, or the pictures of a span as numbered files.

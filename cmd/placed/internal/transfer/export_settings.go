@@ -3,9 +3,9 @@ package transfer
 import (
 	"slices"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history"
 )
 
 // settingsFor returns the settings whose area and colours an export has. records holds all versions, and at least one.

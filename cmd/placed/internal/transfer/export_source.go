@@ -7,11 +7,11 @@ import (
 	"iter"
 	"log/slog"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/history"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 )
 

@@ -3,9 +3,9 @@ package transfer
 import (
 	"testing"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history"
 )
 
 // When this fails, a host publishes a removed drawing or a surprise, or a history loses rows.

@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // The size of a video without --scale, in pixels.

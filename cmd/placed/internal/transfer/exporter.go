@@ -6,12 +6,12 @@ import (
 	"io"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/history"
-	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/people"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history"
+	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/admin/operate"
 )

@@ -14,15 +14,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/history/past"
 	"github.com/placed-board/placed/internal/safefile"
+	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )

@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // A CSV history includes neither the board's size nor its palette.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/placed-board/placed/archive"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // TestExtentWriter reads rows that come in pieces of every size.

@@ -6,11 +6,11 @@ import (
 	"os"
 	"regexp"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/cmd/placed/internal/parse"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/imagefile"
 	"github.com/placed-board/placed/internal/memlimit"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // Limits of an imported picture. A larger one is refused.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/services/archive"
 )
 
 func TestSizeOfAPxlsBoard(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/placed-board/placed/archive"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
+	"github.com/placed-board/placed/services/archive"
 )
 
 // How often progress is printed on a terminal and in a log, and the bar's width in characters.

@@ -15,7 +15,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/history/verify"
+	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/names"
 	"github.com/placed-board/placed/internal/spelling"
+	"github.com/placed-board/placed/services/people/names"
 )
 
 const (

@@ -1,4 +1,4 @@
-// The names that the server gives (internal/names). It has no state, so features may import it.
+// The names that the server gives (services/people/names). It has no state, so features may import it.
 
 /** Begins the name of a user who has not chosen one. */
 export const ANONYMOUS = "anon-";
