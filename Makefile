@@ -14,7 +14,7 @@ ALL_TAGS := integration,campaign,crashpoints,figures
 # These packages take longest, so they start first.
 FIRST := ./cmd/placed ./transport
 # The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
-racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|contract|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|shard|subscriber|user)|bench|client/web|system_test)(/|$$)')
+racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|test/(contract|system|browser)|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|shard|subscriber|user)|bench|client/web)(/|$$)')
 # Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
 PAGE_SHOTS := $(CURDIR)/results/page
 
@@ -105,11 +105,11 @@ test-go: ## the tests that need only Go
 # All integration tests share one build of placed.
 .PHONY: build-for-tests
 build-for-tests:
-	$(GO) build -o bin/test/ ./cmd/placed ./store/cassandra/cassandratest/run
+	$(GO) build -o bin/test/ ./cmd/placed ./test/kit/cassandratest/run
 
-# In the target test-NAME, run_part runs the integration tests that internal/testkit/testparts/parts.go assigns to NAME.
+# In the target test-NAME, run_part runs the integration tests that test/parts/parts.go assigns to NAME.
 # They always run, because Go's cache does not notice when the programs that they start have changed.
-run_part = tests=$$($(GO) run ./internal/testkit/testparts $(@:test-%=%)); \
+run_part = tests=$$($(GO) run ./test/parts $(@:test-%=%)); \
 	TEST_PLACED='$(CURDIR)/bin/test/placed' BENCH_PLACED='$(CURDIR)/bin/test/placed' \
 	$(WITH_CASSANDRA) $(GOTESTSUM) -tags integration -count=1 -p 3 $$tests $(TESTFLAGS)
 
@@ -175,7 +175,7 @@ ifeq ($(SCENARIO),)
 	@SEEDS=$(SEEDS) .ci/system-test $(PART)
 else
 	@PLACED_SYSTEM_LONG=1 PLACED_SYSTEM_SCENARIO='$(SCENARIO)' PLACED_SYSTEM_REPORT='$(CURDIR)/results/system-test-$(subst $() ,-,$(SCENARIO)).md' \
-		$(GO) test -tags integration -count=1 -v -timeout 4h $(TESTFLAGS) -run '^TestFaults$$' ./system_test
+		$(GO) test -tags integration -count=1 -v -timeout 4h $(TESTFLAGS) -run '^TestFaults$$' ./test/system
 endif
 
 .PHONY: model-test
@@ -184,8 +184,8 @@ model-test: ## the parts of system-test that play the model test: SEEDS (2000) s
 
 .PHONY: system-mutants
 system-mutants: ## check that the fault campaign and the demo's counter catch deliberate bugs
-	@$(GO) test -tags integration,campaign -count=1 -v -timeout 2h -run '^TestMutants$$' ./system_test
-	@$(GO) test -tags integration,campaign -count=1 -v -run '^TestCounterShowsPlantedBugs$$' ./client/web/e2e
+	@$(GO) test -tags integration,campaign -count=1 -v -timeout 2h -run '^TestMutants$$' ./test/system
+	@$(GO) test -tags integration,campaign -count=1 -v -run '^TestCounterShowsPlantedBugs$$' ./test/browser
 
 .PHONY: race-cassandra
 race-cassandra: ## the tests of the Cassandra store under the race detector
@@ -208,17 +208,17 @@ with_timer_slack = if [ -w /proc/self/timerslack_ns ]; then echo 1000000 >/proc/
 
 .PHONY: cassandra
 cassandra: ## run a real Cassandra on 127.0.0.1:9042 until Ctrl-C; its data stays in .cache/cassandra
-	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
+	@$(GO) build -o bin/cassandra ./test/kit/cassandratest/run
 	@$(with_timer_slack) exec bin/cassandra -dir .cache/cassandra -port 9042
 
 .PHONY: cassandra-3
 cassandra-3: ## run three Cassandra nodes on 127.0.0.1, .2 and .3, port 9042, until Ctrl-C; their data stays in .cache/cassandra-3
-	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
+	@$(GO) build -o bin/cassandra ./test/kit/cassandratest/run
 	@$(with_timer_slack) exec bin/cassandra -ring -dir .cache/cassandra-3 -port 9042
 
 .PHONY: cluster
 cluster: build ## the demo of a cluster on a real Cassandra until Ctrl-C; CLUSTER='--nodes 5 ...' for flags of the demo
-	@$(GO) build -o bin/cassandra ./store/cassandra/cassandratest/run
+	@$(GO) build -o bin/cassandra ./test/kit/cassandratest/run
 	@exec .ci/cluster $(CLUSTER)
 
 .PHONY: edges
@@ -241,29 +241,29 @@ generate: ## rewrite the desk's paths in docs/openapi.yaml, the page's types, do
 
 .PHONY: contract
 contract: ## update the lists of what the manual promises to programs
-	$(GO) test ./internal/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./services/archive/site ./bench -run '^TestReleased' -update
+	$(GO) test ./test/contract ./cmd/placed ./transport/webhook ./transport/auth/oauth ./services/archive/site ./bench -run '^TestReleased' -update
 
 .PHONY: web-figures
 web-figures: ## measure the page in a slowed-down Chromium
-	@$(GO) test -count=1 -tags integration,figures -v -run TestFigures ./client/web/e2e | grep FIGURE | sed 's/.*FIGURE //'
+	@$(GO) test -count=1 -tags integration,figures -v -run TestFigures ./test/browser | grep FIGURE | sed 's/.*FIGURE //'
 
 .PHONY: page-shots
 page-shots: ## run the browser tests and the tour of every screen, and keep their screenshots in results/page
 	rm -rf '$(PAGE_SHOTS)'
 	mkdir -p '$(PAGE_SHOTS)'
-	TEST_PAGE_SHOTS=1 $(GO) test -tags integration,campaign -count=1 -timeout 1h -artifacts -outputdir '$(PAGE_SHOTS)' ./client/web/e2e
+	TEST_PAGE_SHOTS=1 $(GO) test -tags integration,campaign -count=1 -timeout 1h -artifacts -outputdir '$(PAGE_SHOTS)' ./test/browser
 
 .PHONY: screenshots
 screenshots: ## take the screenshots of the documentation
-	PLACED_SCREENSHOTS=$(CURDIR)/docs $(GO) test -tags integration -count=1 -run TestScreenshots ./client/web/e2e
+	PLACED_SCREENSHOTS=$(CURDIR)/docs $(GO) test -tags integration -count=1 -run TestScreenshots ./test/browser
 
 .PHONY: demo-animation
 demo-animation: ## record docs/demo.gif from a run of placed demo
-	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags integration,figures -count=1 -run '^TestDemoAnimation$$' ./client/web/e2e
+	TEST_ANIMATION=$(CURDIR)/docs/demo.gif $(GO) test -tags integration,figures -count=1 -run '^TestDemoAnimation$$' ./test/browser
 
 .PHONY: cluster-animation
 cluster-animation: ## record docs/cluster.gif from a run of placed demo --nodes 3
-	TEST_ANIMATION=$(CURDIR)/docs/cluster.gif $(GO) test -tags integration,figures -count=1 -run '^TestClusterAnimation$$' ./client/web/e2e
+	TEST_ANIMATION=$(CURDIR)/docs/cluster.gif $(GO) test -tags integration,figures -count=1 -run '^TestClusterAnimation$$' ./test/browser
 
 .PHONY: vuln
 vuln: ## look for known vulnerabilities; VULNDB=file://... for a copy of the Go vulnerability database

@@ -10,12 +10,12 @@ import (
 
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/actors/internal/coretest"
-	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
+	"github.com/placed-board/placed/test/kit/apptest"
 	"github.com/placed-board/placed/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // TestWrongClockOwnsNothing adds a node whose clock is ten minutes ahead, and then makes another node's clock jump. A node with a wrong clock

@@ -14,12 +14,12 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
-// These tests check I10 in virtual time. The fault table in system_test checks it with real processes.
+// These tests check I10 in virtual time. The fault table in test/system checks it with real processes.
 
 // noticeWithin leaves the balancer 7 s of the 15 s that I10 allows.
 const noticeWithin = 8 * time.Second

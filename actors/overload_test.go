@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/wire"
 )
 
-// These tests check I11 in virtual time. The fault table in system_test checks it with real processes.
+// These tests check I11 in virtual time. The fault table in test/system checks it with real processes.
 
 func (n *testNode) scriptStore(script mem.Script) {
 	n.node.Store.(interface{ SetScript(mem.Script) }).SetScript(script)

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testmetric"
 )
 
 // readyNow reads from the metrics whether a node is ready, and each reason why not.

@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testmetric"
 )
 
 // gatherRates returns what the collector exports, by "col,row".

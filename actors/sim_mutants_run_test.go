@@ -6,7 +6,7 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testmutant"
+	"github.com/placed-board/placed/test/kit/testmutant"
 )
 
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim shows that these

@@ -3,7 +3,7 @@ package actors
 import (
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testmutant"
+	"github.com/placed-board/placed/test/kit/testmutant"
 )
 
 // fullCommits makes some commits of a shard too full for removals. That is legal, but a few simulated users cannot

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 func (all *machines) each() []*machine { return []*machine{all.a, all.b, all.c} }

@@ -15,9 +15,9 @@ import (
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/internal/testkit/testmetric"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testmetric"
+	"github.com/placed-board/placed/test/kit/testwait"
 	"github.com/placed-board/placed/wire"
 )
 

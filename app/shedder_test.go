@@ -11,8 +11,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 // startShedder returns the Shedder of a new member of a cluster.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
 )
 
 // TestClusterRehearsal runs HAProxy, three nodes and Cassandra. benchReport fails if a tile is lost or extra.

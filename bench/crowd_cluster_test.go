@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // onCluster adds the flags for three nodes on Cassandra to a command line.

@@ -14,9 +14,9 @@ import (
 	"github.com/placed-board/placed/bench/baseline"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testjson"
 	"github.com/placed-board/placed/wire"
 )
 

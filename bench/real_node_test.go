@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/internal/target"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestStormAgainstARealNode runs the commands that verify a board end to end against one node.

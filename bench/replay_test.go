@@ -10,8 +10,8 @@ import (
 
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func historyFile(t *testing.T, lines ...string) string {

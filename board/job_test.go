@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // A job with several users can be compared with == and survives a JSON round trip. A program that ignores the field

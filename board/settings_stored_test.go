@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // newerSettings has unknown fields from a later version: at the top level, in a colour, in an area and in a planned change.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 func TestDefaultSettingsAreValid(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/reload"
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/test/kit/testcert"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // selfSignedNode has one file as its certificate and as its authority.

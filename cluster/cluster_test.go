@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestNodesFindEachOther lets three nodes join, agree on owners, talk, drain, leave and die.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/testmetric"
-	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/test/kit/testcert"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/testmetric"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 // testNode is a node of a test with what it has received.

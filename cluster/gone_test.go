@@ -7,8 +7,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/remote"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestGoneProcess: a member whose process has died leaves the view long before gossip could notice.

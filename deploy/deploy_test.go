@@ -17,11 +17,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testprocess"
-	"github.com/placed-board/placed/internal/testkit/testprogram"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store/cassandra"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testprocess"
+	"github.com/placed-board/placed/test/kit/testprogram"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // Settings of the placed process under test.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcache"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testcache"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestRules lets promtool check the rules and run their tests.

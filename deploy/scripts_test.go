@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testprocess"
+	"github.com/placed-board/placed/test/kit/testprocess"
 )
 
 // stubProgram is a script that records its arguments, reports that it is ready, and waits to be stopped. Its child must not

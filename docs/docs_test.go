@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // root is the repository, seen from this package.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testprovider"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testprovider"
+	"github.com/placed-board/placed/test/kit/testwait"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testrequest"
 	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/app"
-	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/test/kit/apptest"
 	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/problem"
 )

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testcert"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // TestOperatorsOverTLS asks the operators' listener over TLS and over plain HTTP, on one port. Whoever used plain HTTP before there was a

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testrequest"
 	"github.com/placed-board/placed/transport/problem"
 )
 

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcaptcha"
-	"github.com/placed-board/placed/internal/testkit/testprovider"
 	"github.com/placed-board/placed/services/people/captchas"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testcaptcha"
+	"github.com/placed-board/placed/test/kit/testprovider"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/captcha"
 	"github.com/placed-board/placed/transport/problem"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/placed-board/placed/app"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testprovider"
+	"github.com/placed-board/placed/test/kit/testprovider"
 	"github.com/placed-board/placed/transport/auth"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/app"
-	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
+	"github.com/placed-board/placed/test/kit/apptest"
 	"github.com/placed-board/placed/transport/place2017"
 )
 

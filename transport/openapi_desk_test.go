@@ -8,8 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/placed-board/placed/internal/contract"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/contract"
+	"github.com/placed-board/placed/test/kit/testfile"
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/route"
 )

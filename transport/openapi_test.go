@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/docs"
-	"github.com/placed-board/placed/internal/testkit/apidoc"
+	"github.com/placed-board/placed/test/kit/apidoc"
 	"github.com/placed-board/placed/transport/problem"
 )
 

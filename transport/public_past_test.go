@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/slowcache"
 	"github.com/placed-board/placed/transport/past"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 	"github.com/placed-board/placed/transport/admin/mappage"
 	"github.com/placed-board/placed/transport/admin/operate"
 )

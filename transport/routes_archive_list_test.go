@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // unreadyArchive never finishes the page of event 1, cannot read event 2, and has no other event.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/test/kit/apptest"
 	"github.com/placed-board/placed/transport/httpjson"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/placing"

@@ -10,8 +10,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testcert"
+	"github.com/placed-board/placed/test/kit/testfile"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/wire"
 )

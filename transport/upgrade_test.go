@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 	"github.com/placed-board/placed/transport/problem"
 )
 

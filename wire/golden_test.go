@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/pebble"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // writeRow writes a user's row as a shard does.

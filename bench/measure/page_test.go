@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func TestTimelinePercentiles(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 func TestScheduleIsInvalidWhenTheGeneratorWasLate(t *testing.T) {

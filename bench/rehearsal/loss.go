@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/tests3"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 // The aims of the continuous backup.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/measure"
-	"github.com/placed-board/placed/internal/testkit/tests3"
 	"github.com/placed-board/placed/store/backup/bucket"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 // downloadsAtOnce is the parallelism of a restore, and so of the download with which it is compared.

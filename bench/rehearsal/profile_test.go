@@ -68,7 +68,7 @@ func TestCostsNameFunctionsThatExist(t *testing.T) {
 // nodeFunctions returns the names of the functions in the node's source files, as a profile spells them.
 func nodeFunctions(t *testing.T) []string {
 	root := os.DirFS("../..")
-	skipped := []string{"bench", "client", "examples", "system_test", "testdata", "testkit", "node_modules", ".git"}
+	skipped := []string{"bench", "client", "examples", "test", "testdata", "node_modules", ".git"}
 	var names []string
 	err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/apidoc"
+	"github.com/placed-board/placed/test/kit/apidoc"
 )
 
 const (

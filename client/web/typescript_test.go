@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testjson"
-	"github.com/placed-board/placed/internal/testkit/testprogram"
+	"github.com/placed-board/placed/test/kit/testjson"
+	"github.com/placed-board/placed/test/kit/testprogram"
 )
 
 // refusalsJSON encodes board.Refusals for the TypeScript tests.

@@ -12,7 +12,7 @@ import (
 	"testing/fstest"
 
 	"github.com/placed-board/placed/client/web/internal/source"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // Size limits of the first load.

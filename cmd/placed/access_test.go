@@ -17,8 +17,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testjson"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testjson"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // This file crosses the four switches that decide who may see a board with all that can happen to the board.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // fromAddress is a transport that reports an address, as a local proxy does.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestBusyPortCreatesNoBoard: after a start has failed on a busy port, the next start still chooses the board's size.

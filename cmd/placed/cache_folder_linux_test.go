@@ -16,10 +16,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/smalldisk"
 	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store/cassandra"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/smalldisk"
 )
 
 // importedFromMs is the time of the first placement of importBoard. The others follow, one a second.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcaptcha"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testcaptcha"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestCaptchaOnEdges: an edge checks tokens itself. An edge without keys admits nobody, and the owner's status says so.

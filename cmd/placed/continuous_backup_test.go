@@ -13,7 +13,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/tests3"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 // The server is lost, and its successor starts empty by mistake. One command brings back the tiles and the sign-ins.

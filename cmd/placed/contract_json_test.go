@@ -12,8 +12,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/contract"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/contract"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestReleasedJSON: scripts that read what placed prints with -o json still find their fields.

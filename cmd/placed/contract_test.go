@@ -17,15 +17,15 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/contract"
-	"github.com/placed-board/placed/internal/testkit/apidoc"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/store/cassandra"
+	"github.com/placed-board/placed/test/contract"
+	"github.com/placed-board/placed/test/kit/apidoc"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // contractDir holds the lists of the released interface.
-const contractDir = "../../internal/contract/testdata/"
+const contractDir = "../../test/contract/testdata/"
 
 // TestReleasedFlags: scripts and unit files that start placed still work.
 func TestReleasedFlags(t *testing.T) {

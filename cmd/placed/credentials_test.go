@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/test/kit/testcert"
 )
 
 // TestSystemdCredentials: a credential stands for the file of its flag, unless the operator has named another file.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // TestRegionCommands shows the regions of a board, the busiest first, and changes their size.

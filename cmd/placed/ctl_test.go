@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // TestStatusIsDocumented compares the fields of ctl status -o json with the table of docs/monitoring.md, both ways.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/test/kit/testcert"
 )
 
 // TestCtlOverTLS runs ctl over TLS and plain HTTP, with each way of trusting the certificate.

@@ -3,10 +3,10 @@ package main
 import (
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
-// system_test/demo_linux_test.go and the browser tests run the demo's cluster.
+// test/system/demo_linux_test.go and the browser tests run the demo's cluster.
 
 // TestDemoClusterFailsCleanly: a cluster that cannot start names the cause, and leaves no folder.
 func TestDemoClusterFailsCleanly(t *testing.T) {

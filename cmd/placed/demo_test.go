@@ -17,8 +17,8 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
 	"github.com/placed-board/placed/cmd/placed/internal/demo"
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/services/moderation"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // testDemo is placed demo in this process. Its addresses and its folder are those that it has printed.

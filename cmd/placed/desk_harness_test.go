@@ -22,10 +22,10 @@ import (
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/join"
 	"github.com/placed-board/placed/cmd/placed/internal/node"
-	"github.com/placed-board/placed/internal/testkit/apidoc"
 	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/apidoc"
 	"github.com/placed-board/placed/transport"
 	"github.com/placed-board/placed/transport/admin"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // Behind a load balancer, each request of the staff may go to another node. It must see the changes before it.

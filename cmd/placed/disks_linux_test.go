@@ -15,8 +15,8 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
-	"github.com/placed-board/placed/internal/testkit/smalldisk"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/smalldisk"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 const smallDiskBytes = 1 << 20

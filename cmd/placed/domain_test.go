@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestDomainChangesDefaults: --domain changes only what the user has not set, even if the user's value is the usual default. It only parses.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testprogram"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testprogram"
 )
 
 // TestSavedFilesAreDurable: a power cut cannot lose a backup or an export that placed has reported as written.

@@ -10,9 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/cluster"
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testcert"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestEdgeOfAnotherVersion: an edge that would misread its owner's messages exits, and names both versions.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // internals matches details that must not appear in users' errors: packages, requests, statuses and Go terms.

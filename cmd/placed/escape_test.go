@@ -8,7 +8,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // hasControlCharacters reports whether the text has characters that control a terminal.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // noisyPNG writes a picture that does not compress, so that it needs several rows of the store. It returns the path.

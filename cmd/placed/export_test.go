@@ -19,7 +19,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/ctl"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // importSmallBoard imports a small history and returns the data directory and the rows by time.

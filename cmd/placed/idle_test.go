@@ -15,10 +15,10 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // The kinds of requests. Cassandra writes to its disk for each commit and each serial read, but not for a plain read.

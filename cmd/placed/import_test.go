@@ -12,9 +12,9 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // writeHistory writes a CSV file in the 2017 format, and returns its path.

@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 var otherSecret = cluster.Secret(bytes.Repeat([]byte{7}, 32)).Text()

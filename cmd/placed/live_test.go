@@ -9,8 +9,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 	"github.com/placed-board/placed/wire"
 )
 

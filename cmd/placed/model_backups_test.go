@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/internal/testkit/model"
 	"github.com/placed-board/placed/store/backup"
+	"github.com/placed-board/placed/test/model"
 )
 
 // This file has what the model test does to a node's files and backups.

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/placed-board/placed/internal/testkit/model"
+	"github.com/placed-board/placed/test/model"
 )
 
 // playInRealTime plays each scene of the model test on another set-up. The seeds mostly wait, so several run at once.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcaptcha"
+	"github.com/placed-board/placed/test/kit/testcaptcha"
 )
 
 // modelCaptcha is the captcha's provider in the model test.

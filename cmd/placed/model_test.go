@@ -22,9 +22,9 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/node"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/testkit/model"
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/model"
 )
 
 var (

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
 )
 
 // newKeyspace returns the flags for a keyspace that does not exist yet.

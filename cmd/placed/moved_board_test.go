@@ -9,8 +9,8 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // wantOldBoardRefused checks that neither a backup nor an export reads the embedded board in dir.

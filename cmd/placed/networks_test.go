@@ -11,10 +11,10 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
 	"github.com/placed-board/placed/services/people/networks"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/pebble"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // raider is somebody whom the trusted proxy reports at 198.51.100.7.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/internal/traffic"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testjson"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 	"github.com/placed-board/placed/transport/admin/mappage"
 )
 

@@ -15,9 +15,9 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // These tests are not parallel, because a party probes ports that other tests may be about to use.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 func (s *testNode) isPrivate() bool {

@@ -20,9 +20,9 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
 	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // ownerWithEdge is an owner that can restart, and an edge that keeps running meanwhile.

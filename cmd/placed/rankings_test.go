@@ -9,7 +9,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // Players on an edge see the rankings that its owner counts, with their current names, and without banned and rolled-back work.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/placed-board/placed/internal/contract"
+	"github.com/placed-board/placed/test/contract"
 )
 
 const ctlIntroduction = `

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/cmd/placed/internal/node"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // If another program could take a port during a restart, a reset would end the node.

@@ -9,8 +9,8 @@ import (
 	"github.com/placed-board/placed/cluster"
 	"github.com/placed-board/placed/cmd/placed/internal/cassandraflags"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/internal/testkit/testcert"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/test/kit/testcert"
 )
 
 // Certificates, keys and tokens mean the same, whichever editor saved them.

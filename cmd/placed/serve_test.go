@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
 	"github.com/placed-board/placed/cmd/placed/internal/serve"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // TestDrainNotice: a stopping node waits for the notice to end, and the drain timeout starts afterwards. TestDrain in transport/ checks

@@ -8,8 +8,8 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testjson"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testjson"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // signInMode returns the sign-in mode that the page sees.

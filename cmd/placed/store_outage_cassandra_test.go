@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/testproxy"
 )
 
 // breakConnections lets no request through a proxy, until restore is called.

@@ -12,9 +12,9 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
 	"github.com/placed-board/placed/cmd/placed/internal/datadir"
-	"github.com/placed-board/placed/internal/testkit/testcaptcha"
 	"github.com/placed-board/placed/services/moderation"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testcaptcha"
 )
 
 // usedBoard is a board with storedStates, and what the test remembers about them.

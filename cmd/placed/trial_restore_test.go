@@ -6,7 +6,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/model"
+	"github.com/placed-board/placed/test/model"
 )
 
 // The copy has a removal, but not yet its ban and its rollback.

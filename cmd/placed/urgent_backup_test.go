@@ -10,7 +10,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 // protectionCase is one kind of protection, on the board of newGuardedBoard.

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/internal/testkit/testport"
+	"github.com/placed-board/placed/test/kit/testport"
 )
 
 const hookKey = "a key of at least 24 bytes"

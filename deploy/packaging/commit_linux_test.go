@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestGoBuildNamesItsCommit: go build names the commit of a clone, and never that of another project's repository.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestMacLauncher: the launcher finds the program from any folder, and waits for a key only after a failure.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // publish runs the script publish in a small repository with the tag v1.2.3, after the shell command prepare.

@@ -4,7 +4,7 @@ vcl 4.1;
 # While pages poll, it also serves the page and its changes. docs/watchers.md says how to raise Varnish's limits for that.
 # Put this file into /etc/varnish/default.vcl (Varnish 6.0 or later) and change the address. Start placed with
 # --trusted-proxies=127.0.0.1/32, the address that Varnish connects from. Varnish has no TLS: put hitch or nginx in front of it.
-# system_test/cache_test.go runs this file.
+# test/system/cache_test.go runs this file.
 
 import std;
 

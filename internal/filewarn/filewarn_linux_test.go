@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/smalldisk"
+	"github.com/placed-board/placed/test/kit/smalldisk"
 )
 
 // An operator who has freed the disk must see that it has helped, without waiting for the next write.

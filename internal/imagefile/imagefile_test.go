@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 // The page checks the same file. When this fails, placed ctl stamps other colours than the desk.

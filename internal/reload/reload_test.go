@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // expire makes the next Get check the files.

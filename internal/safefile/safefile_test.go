@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // These tests cannot see syncs. TestSavedFilesAreDurable in cmd/placed checks those with strace.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestCheck: a secret that others can read is refused with the chmod command that fixes it.

@@ -13,8 +13,8 @@ import (
 
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/upkeep"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // Without the pauses, a worker would spin. Without the reset, it would continue from damaged state.

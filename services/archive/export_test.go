@@ -19,12 +19,12 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/services/history/past"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // liveBoard returns a board as a server leaves it: placements of several kinds, whose times do not always ascend in

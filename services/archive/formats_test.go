@@ -17,9 +17,9 @@ import (
 	"github.com/ulikunitz/xz"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/textfile"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // Spreadsheets and scripts re-save a history in many formats. Each of these files holds the same

@@ -11,13 +11,13 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/migrate"
 	"github.com/placed-board/placed/store/pebble"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func importConfig(paths ...string) ImportConfig {

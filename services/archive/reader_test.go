@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func gzipped(content string) string {

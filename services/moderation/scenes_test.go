@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/placed-board/placed/board"
-	scenes "github.com/placed-board/placed/internal/testkit/scene"
 	"github.com/placed-board/placed/services/moderation/parties"
+	scenes "github.com/placed-board/placed/test/scene"
 )
 
 const seedsPerScene = 5

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/services/people/internal/gate"
 	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // visitor returns the claim of an anonymous visitor, who repeats its ID in a retry.

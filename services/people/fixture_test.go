@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/services/people/internal/event"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 const waitTimeout = 20 * time.Second

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/contract"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/people/names"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/migrate"
+	"github.com/placed-board/placed/test/contract"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func wantGolden(t *testing.T, path, got string) {
@@ -162,7 +162,7 @@ func writeRestore(t *testing.T, backup *mem.Data) {
 	restoreOver(t, replaced, backup)
 }
 
-// The journals in testdata/released are those of the boards in system_test/testdata, and one with all kinds of events.
+// The journals in testdata/released are those of the boards in test/system/testdata, and one with all kinds of events.
 // A node that read one of their events differently would give people other names, roles or bans.
 func TestStoredEventsKeepTheirMeaning(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/released/*.jsonl")

@@ -16,10 +16,10 @@ import (
 	"github.com/placed-board/placed/actors"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 // These tests run a real node in virtual time. Each call to its store takes a random time, so the copy reads every partition at another moment.

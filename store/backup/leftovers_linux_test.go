@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // leaveUndeletable creates a file in dir that the test's goroutine cannot delete, even as root.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestRestoreOfAnOldArchive restores testdata/engine-format-13.tar.gz, an archive with five commits in the oldest format

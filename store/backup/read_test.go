@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestDamagedArchivesChangeNothing: whatever is wrong with an archive, the board stays as it is and nothing is left behind.

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/smalldisk"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/pebble"
+	"github.com/placed-board/placed/test/kit/smalldisk"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // A backup that does not fit stops halfway and says why. The board keeps its space, and the older backups stay.

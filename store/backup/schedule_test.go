@@ -14,8 +14,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // hourly returns the configuration of a schedule that keeps two backups of a board in a data directory.

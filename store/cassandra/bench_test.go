@@ -11,7 +11,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
 )
 
 // benchPlacements is how many placements a commit carries.

@@ -13,9 +13,9 @@ import (
 	"github.com/gocql/gocql"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 // testDC is the data centre of the node.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gocql/gocql"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // TestHealthConfirmsFailures: when one of three Cassandra nodes dies or freezes, all requests in flight may fail. The other

@@ -14,8 +14,8 @@ import (
 
 	"github.com/gocql/gocql"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // cassandraError is an answer of Cassandra with that error code.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/gocql/gocql"
 
-	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testproxy"
 )
 
 // TestHosts runs the real driver against hosts that fail and move. The cases share one keyspace.

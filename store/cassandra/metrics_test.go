@@ -8,9 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/internal/testkit/testmetric"
-	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testmetric"
+	"github.com/placed-board/placed/test/kit/testproxy"
 )
 
 // TestRequestsAreCounted: each operation has a histogram, and a counter per outcome that is exported from the start.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testmetric"
 )
 
 // Histories, past boards and the event stream read entries that exist. They must need no head, also on a node that has not written them.

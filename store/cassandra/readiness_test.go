@@ -8,8 +8,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/placed-board/placed/app/apptest"
 	"github.com/placed-board/placed/board"
+	"github.com/placed-board/placed/test/kit/apptest"
 )
 
 // While Cassandra refuses writes, nobody can place. /readyz returns the node's Readiness, which must name the cause.

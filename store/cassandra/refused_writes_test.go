@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // TestRefusedWrites lets Cassandra refuse writes while it still serves reads. The store has to say so, with the cause in the log, or the node

@@ -9,11 +9,11 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/history/verify"
 	"github.com/placed-board/placed/store"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
 )
 
 // TestReleasedKeyspaceOpens: the keyspace of each release opens without a schema change, holds every placement,
-// and takes new commits. TestReleasedBoardsOpen in system_test/ serves boards from the same keyspaces.
+// and takes new commits. TestReleasedBoardsOpen in test/system/ serves boards from the same keyspaces.
 func TestReleasedKeyspaceOpens(t *testing.T) {
 	for _, release := range []releasedKeyspace{
 		{version: "0.1.0", placements: 108, users: 6},

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
-	"github.com/placed-board/placed/store/cassandra/cassandratest"
+	"github.com/placed-board/placed/test/kit/cassandratest"
+	"github.com/placed-board/placed/test/kit/testcert"
 )
 
 // dataMiB is the size of the data folder at which the strict node refuses writes.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testproxy"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testproxy"
 )
 
 // behindProxy opens the data of cfg through a proxy.

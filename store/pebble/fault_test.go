@@ -13,8 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // isLogSync reports whether an operation syncs the engine's log.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // scannedFS is a file system on which a virus scanner keeps all files of checkpoints open.

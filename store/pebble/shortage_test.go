@@ -15,8 +15,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // fullDisk is a file system that can be made full, and that reports how much is free.

@@ -15,8 +15,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/sys/unix"
 
-	"github.com/placed-board/placed/internal/testkit/smalldisk"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/smalldisk"
 )
 
 // TestRealFullDisk fills a small tmpfs completely, and then frees space.

@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testcert"
+	"github.com/placed-board/placed/test/kit/testcert"
 )
 
 // offlineConfig is for tests that never call Run.

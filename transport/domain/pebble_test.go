@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testacme"
-	"github.com/placed-board/placed/internal/testkit/testport"
-	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/test/kit/testacme"
+	"github.com/placed-board/placed/test/kit/testport"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 var eventually = testwait.Within(2 * time.Minute)

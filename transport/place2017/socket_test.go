@@ -16,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // upgradeStatus returns the status of an upgrade that is refused.

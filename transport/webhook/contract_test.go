@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/contract"
+	"github.com/placed-board/placed/test/contract"
 )
 
 // TestReleasedWebhooks: operators' lists of webhooks still load, and receivers still find their fields.
@@ -21,7 +21,7 @@ func TestReleasedWebhooks(t *testing.T) {
 	for _, m := range everyMessage() {
 		lines = append(lines, "a message: .type, such as "+m.Type)
 	}
-	contract.Check(t, "../../internal/contract/testdata/webhooks.txt", lines)
+	contract.Check(t, "../../test/contract/testdata/webhooks.txt", lines)
 }
 
 // everyMessage returns a message of each type.

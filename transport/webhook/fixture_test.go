@@ -21,8 +21,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/worker"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // The URLs of these tests are never dialled: world answers their requests in memory, so that the tests can run on synctest's clock.

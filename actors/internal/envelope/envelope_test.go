@@ -19,8 +19,8 @@ import (
 	"github.com/placed-board/placed/actors/user"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/player"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 var updateEnvelopes = flag.Bool("update-envelopes", false, "rewrite testdata/envelopes.txt")

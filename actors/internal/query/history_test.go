@@ -12,8 +12,8 @@ import (
 
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testmetric"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testmetric"
 )
 
 // failingStore fails every read of a row.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/placed-board/placed/bench/measure"
 	"github.com/placed-board/placed/docs"
-	"github.com/placed-board/placed/internal/testkit/testcache"
+	"github.com/placed-board/placed/test/kit/testcache"
 )
 
 // ErrNoBalancer says that the board has to run without a balancer.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/bench/measure"
-	"github.com/placed-board/placed/internal/testkit/testcache"
+	"github.com/placed-board/placed/test/kit/testcache"
 )
 
 // Cache is a running nginx or Varnish in front of a board.

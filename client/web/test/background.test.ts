@@ -1,4 +1,4 @@
-// Which tiles of a picture are its background. e2e/templates.test.mjs tries a real JPEG.
+// Which tiles of a picture are its background. test/browser/templates.test.mjs tries a real JPEG.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { seeded } from "../e2e/seeded.mjs";
+import { seeded } from "./seeded.mjs";
 import { Flashes, FLASH_MS, FLASH_STEP_MS, STEP_FLASHES_MAX } from "../src/engine/flashes.ts";
 
 test("on a quiet board every tile flashes, and then none", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { seeded } from "../e2e/seeded.mjs";
+import { seeded } from "./seeded.mjs";
 import { Viewport } from "../src/engine/viewport.ts";
 import { captionLines } from "../src/features/share/caption.ts";
 import { Gif, indexColours } from "../src/features/share/gif.ts";

@@ -23,7 +23,7 @@ export function wordOf(decimal: string): Word {
   return { hi: Number(v >> 32n), lo: Number(v & 0xffffffffn) };
 }
 
-export { seeded } from "../e2e/seeded.mjs";
+export { seeded } from "./seeded.mjs";
 
 /** Waits until all pending promise callbacks have run. */
 export const flushPromises = () => new Promise<void>((resolve) => setImmediate(resolve));

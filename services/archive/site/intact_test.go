@@ -12,7 +12,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/filewarn"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // The files are only a cache. When this fails, a full disk or a bad copy ends an event's page for good.

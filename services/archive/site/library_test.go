@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // A reset promises to end the pages of earlier events, so their files must go too. Other files are not ours to delete.

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
 	"github.com/placed-board/placed/internal/worker"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/services/history/historytest"
@@ -28,6 +27,7 @@ import (
 	"github.com/placed-board/placed/services/history/ranking/score"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // contest is an event with rankings. It is also the feed, the store and the groups of its Rankers.

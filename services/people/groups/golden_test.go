@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/contract"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
+	"github.com/placed-board/placed/test/contract"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func wantGolden(t *testing.T, path, got string) {
@@ -93,7 +93,7 @@ func writeEveryKind(t *testing.T, data *mem.Data) (kept, dissolved board.GroupID
 	return id, other
 }
 
-// The journals in testdata/released are those of the boards in system_test/testdata.
+// The journals in testdata/released are those of the boards in test/system/testdata.
 // A node that read one of their events differently would show other groups, editors or templates.
 func TestStoredEventsKeepTheirMeaning(t *testing.T) {
 	for _, path := range storedJournals(t) {

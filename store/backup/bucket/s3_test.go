@@ -12,7 +12,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/placed-board/placed/internal/testkit/tests3"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 func useService(t *testing.T, url string) {

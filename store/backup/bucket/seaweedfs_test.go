@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/placed-board/placed/internal/testkit/tests3"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 func TestSeaweedFSConforms(t *testing.T) {

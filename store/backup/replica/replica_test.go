@@ -17,10 +17,10 @@ import (
 
 	"github.com/placed-board/placed/app/restore"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testwait"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 	"github.com/placed-board/placed/store/backup/bucket"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 func TestRestoreHasEverythingBeforeTheLastGoodRound(t *testing.T) {

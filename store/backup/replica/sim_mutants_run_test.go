@@ -5,7 +5,7 @@ package replica
 import (
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testmutant"
+	"github.com/placed-board/placed/test/kit/testmutant"
 )
 
 // simMutantSeeds is how many seeds the simulation gets to catch a mutant. In `make test-sim`, TestSim passes on these seeds.

@@ -3,7 +3,7 @@ package replica
 import (
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testmutant"
+	"github.com/placed-board/placed/test/kit/testmutant"
 )
 
 // mutants are bugs that the simulation must catch. Each name begins with a rule that the bug breaks.

@@ -21,8 +21,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
-	"github.com/placed-board/placed/internal/testkit/testjson"
+	"github.com/placed-board/placed/test/kit/testfile"
+	"github.com/placed-board/placed/test/kit/testjson"
 )
 
 const (

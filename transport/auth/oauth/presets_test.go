@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testprovider"
+	"github.com/placed-board/placed/test/kit/testprovider"
 )
 
 const month = 30 * 24 * time.Hour

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testprovider"
+	"github.com/placed-board/placed/test/kit/testprovider"
 )
 
 var attempt = Attempt{RedirectURL: "http://localhost/back", State: "state", Verifier: strings.Repeat("v", 43), Nonce: "nonce"}

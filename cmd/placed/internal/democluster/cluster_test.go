@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/placed-board/placed/internal/testkit/testwait"
+	"github.com/placed-board/placed/test/kit/testwait"
 )
 
 var eventually = testwait.Within(time.Minute)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestDataDir: if these folders changed, hosts would not find their boards after an upgrade.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testrequest"
+	"github.com/placed-board/placed/test/kit/testrequest"
 )
 
 // TestRedirect: a program that tries the port neither gets the link nor uses it up.

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/internal/testkit/testlog"
-	"github.com/placed-board/placed/internal/testkit/tests3"
 	"github.com/placed-board/placed/store/backup/bucket"
 	"github.com/placed-board/placed/store/backup/replica"
+	"github.com/placed-board/placed/test/kit/testlog"
+	"github.com/placed-board/placed/test/kit/tests3"
 )
 
 // Erased names stay in a bucket with versioning.

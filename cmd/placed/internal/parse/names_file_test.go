@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/internal/textfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // TestNameLists reads lists of guests as hosts have them: typed, or saved by a spreadsheet.

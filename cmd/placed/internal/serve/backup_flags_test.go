@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/internal/memlimit"
-	"github.com/placed-board/placed/internal/testkit/testfile"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func TestEncryptionNeedsMemory(t *testing.T) {

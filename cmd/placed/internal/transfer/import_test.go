@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/services/archive"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 func TestSizeOfAPxlsBoard(t *testing.T) {

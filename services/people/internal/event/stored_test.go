@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // If an event came back with other bytes, its type would lack a field that some release has stored.

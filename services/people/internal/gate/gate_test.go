@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/internal/testkit/testlog"
+	"github.com/placed-board/placed/test/kit/testlog"
 )
 
 // Operators who get a warning for each visitor who hangs up stop believing it.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/placed-board/placed/internal/testkit/testfile"
 	"github.com/placed-board/placed/store"
+	"github.com/placed-board/placed/test/kit/testfile"
 )
 
 // A restore decodes the staff's decisions and stores them again, so they have to come back with all their fields.
