@@ -10,12 +10,12 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/auth/jwt"
 	"github.com/placed-board/placed/transport/blocklist"
+	"github.com/placed-board/placed/transport/eventstream"
 	"github.com/placed-board/placed/transport/internal/certificate"
 	"github.com/placed-board/placed/transport/internal/pageurl"
 	"github.com/placed-board/placed/transport/limit"
-	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/problem"
-	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
 
@@ -140,7 +140,7 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 	})
 	deps.Board.SetAccessCheck(s.checkViewers)
 	deps.Board.SetDemand(s.demand)
-	s.live = live.New(live.Deps{
+	s.live = polling.New(polling.Deps{
 		Feed:         deps.Board,
 		Peers:        deps.Board,
 		Epoch:        deps.Board.Epoch,
@@ -151,8 +151,8 @@ func (s *Server) assembleFeeds(set *counters.Set) {
 		Clients:      s.clients,
 		Metrics:      set,
 	})
-	streamLimits := stream.Config{StreamsMax: cfg.EventStreamsMax, StreamsPerAddress: cfg.EventStreamsPerAddress}
-	s.streams = stream.New(streamLimits, stream.Deps{
+	streamLimits := eventstream.Config{StreamsMax: cfg.EventStreamsMax, StreamsPerAddress: cfg.EventStreamsPerAddress}
+	s.streams = eventstream.New(streamLimits, eventstream.Deps{
 		Journal: deps.Events,
 		Epoch:   deps.Board.Epoch,
 		Names:   deps.Names.Directory,

@@ -12,11 +12,11 @@ import (
 	"github.com/placed-board/placed/transport/attachment"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/directory"
+	"github.com/placed-board/placed/transport/fullboard"
 	"github.com/placed-board/placed/transport/groups"
-	"github.com/placed-board/placed/transport/histories"
-	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/page"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/transport/placing"
 	"github.com/placed-board/placed/transport/preview"
 	"github.com/placed-board/placed/transport/rankings"
@@ -34,7 +34,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Memory:   cfg.Memory,
 		Timeout:  cfg.QueryTimeout,
 	})
-	s.liveboard = liveboard.New(liveboard.Deps{
+	s.fullboard = fullboard.New(fullboard.Deps{
 		Feed:        deps.Board,
 		Chunks:      deps.Board,
 		Tiles:       deps.Board,
@@ -48,7 +48,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		RenderEvery: cfg.RenderEvery,
 		Timeout:     cfg.QueryTimeout,
 	})
-	s.past = past.New(past.Deps{
+	s.past = pastboard.New(pastboard.Deps{
 		Source:   deps.Past,
 		Events:   deps.Archive,
 		Meter:    s.meter,
@@ -58,7 +58,7 @@ func (s *Server) assembleReading(set *counters.Set) {
 		Memory:   cfg.Memory,
 		Timeout:  cfg.QueryTimeout,
 	})
-	s.histories = histories.New(histories.Deps{
+	s.histories = placementlog.New(placementlog.Deps{
 		Source:   deps.History,
 		Names:    deps.Names.Directory,
 		Epoch:    deps.Board.Epoch,
@@ -248,7 +248,7 @@ func (s *Server) assembleMapPage() {
 		Traffic:     deps.Traffic,
 		DrainMember: deps.DrainMember,
 		Picture: func(w http.ResponseWriter, r *http.Request) error {
-			return s.liveboard.GetSmallPicture(&privateWriter{ResponseWriter: w}, r) // the board may be private
+			return s.fullboard.GetSmallPicture(&privateWriter{ResponseWriter: w}, r) // the board may be private
 		},
 	}
 }

@@ -96,7 +96,7 @@ func TestBoardUnderChange(t *testing.T) {
 					r.Header.Set("Accept-Encoding", "gzip")
 				}
 				w := httptest.NewRecorder()
-				h.liveboard.GetBoard(w, r)
+				h.fullboard.GetBoard(w, r)
 				raw := w.Body.Bytes()
 				if reader%2 == 1 {
 					raw = gunzip(t, raw)
@@ -156,12 +156,12 @@ func TestBoardAllocatesNothing(t *testing.T) {
 		plain := httptest.NewRequest("GET", boardPath, nil)
 		zipped := httptest.NewRequest("GET", boardPath, nil)
 		zipped.Header.Set("Accept-Encoding", "gzip, deflate, br")
-		b.liveboard.GetBoard(w, zipped)
+		b.fullboard.GetBoard(w, zipped)
 		known := zipped.Clone(t.Context())
 		known.Header.Set("If-None-Match", w.header.Get("ETag"))
 		synctest.Wait()
 		for name, r := range map[string]*http.Request{"plain": plain, "gzip": zipped, "304": known} {
-			if n := testing.AllocsPerRun(responses, func() { b.liveboard.GetBoard(w, r) }); n != 0 {
+			if n := testing.AllocsPerRun(responses, func() { b.fullboard.GetBoard(w, r) }); n != 0 {
 				t.Errorf("%s: %v allocations per response, want 0", name, n)
 			}
 		}

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/transport/admin"
+	"github.com/placed-board/placed/transport/fullboard"
 	"github.com/placed-board/placed/transport/internal/origin"
 	"github.com/placed-board/placed/transport/internal/respond"
-	"github.com/placed-board/placed/transport/live"
-	"github.com/placed-board/placed/transport/liveboard"
+	"github.com/placed-board/placed/transport/polling"
 )
 
 // headerAllowedOrigins lists Config.AllowedOrigins, separated by spaces. With it, the caches of docs/cache keep one
@@ -19,11 +19,11 @@ const headerAllowedOrigins = "Placed-Allowed-Origins"
 // The headers are listed by name, because browsers ignore the wildcard in requests with cookies.
 const (
 	corsExposedHeaders = "ETag, Retry-After, WWW-Authenticate, " +
-		live.HeaderEpoch + ", " +
-		liveboard.HeaderSequence + ", " +
-		liveboard.HeaderWidth + ", " +
-		live.HeaderSecond + ", " +
-		live.HeaderOutage + ", " +
+		polling.HeaderEpoch + ", " +
+		fullboard.HeaderSequence + ", " +
+		fullboard.HeaderWidth + ", " +
+		polling.HeaderSecond + ", " +
+		polling.HeaderOutage + ", " +
 		respond.HeaderShrink
 	corsReadHeaders  = "Cache-Control, If-None-Match, Last-Event-ID"
 	corsWriteHeaders = "Authorization, Content-Type, Idempotency-Key, Placed-Room, Placed-Captcha"

@@ -25,7 +25,7 @@ var unmeteredReads = map[string][]string{
 		"/api/v1/past/{epoch}/board", "/api/v1/past/{epoch}/board.png", "/api/v1/past/{epoch}/film",
 	},
 	"package page charges for the preview of a new link": {"/{$}"},
-	"package stream charges for reading the past":        {"/api/v1/events"},
+	"package eventstream charges for reading the past":   {"/api/v1/events"},
 	"all visitors share a few cached answers or files": {
 		"/api/v1/board", "/api/v1/overview.png", "/api/v1/rankings", "/api/v1/attachments/{kind}/{id}",
 		"/api/v1/live/{epoch}/{second}", "/api/v1/groups/{group}", "/api/v1/groups/{group}/pictures/{picture}",

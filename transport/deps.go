@@ -21,24 +21,24 @@ import (
 	"github.com/placed-board/placed/transport/admin/operate"
 	"github.com/placed-board/placed/transport/atlas"
 	"github.com/placed-board/placed/transport/auth/captcha"
-	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/eventstream"
+	"github.com/placed-board/placed/transport/fullboard"
 	"github.com/placed-board/placed/transport/internal/certificate"
-	"github.com/placed-board/placed/transport/live"
-	"github.com/placed-board/placed/transport/liveboard"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/transport/placing"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/rankings"
-	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
 
 // BoardReader answers questions about the current board. Only Tile reads the store.
 type BoardReader interface {
-	live.Feed
-	live.Peers
-	liveboard.Feed
-	liveboard.Chunks
-	liveboard.Tiles
+	polling.Feed
+	polling.Peers
+	fullboard.Feed
+	fullboard.Chunks
+	fullboard.Tiles
 	// Settings returns the newest settings that the node knows.
 	Settings() board.SettingsRecord
 	// Online returns the number of people online.
@@ -60,7 +60,7 @@ type BoardReader interface {
 // Archive has the finished events and their atlases (package services/archive/site).
 type Archive interface {
 	atlas.Source
-	past.Events
+	pastboard.Events
 }
 
 // Certificates supplies a certificate that the node gets by itself (package domain).
@@ -82,9 +82,9 @@ type Deps struct {
 	ClusterInfo operate.ClusterInfo
 
 	// What reads the journals.
-	History histories.Source
-	Events  stream.Journal // of the event stream; finished events are in Archive
-	Past    past.Source
+	History placementlog.Source
+	Events  eventstream.Journal // of the event stream; finished events are in Archive
+	Past    pastboard.Source
 	Archive Archive
 
 	// The services.

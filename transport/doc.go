@@ -6,7 +6,7 @@
 //
 // The handlers are in packages by subject:
 //
-//   - liveboard: the board as it is now, its pictures and its tiles
+//   - fullboard: the board as it is now, its pictures and its tiles
 //   - placing: a placement by POST, and the opening of a websocket
 //   - live: the live feed, for pages that poll
 //   - stream: the event stream

@@ -9,7 +9,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
 	"github.com/placed-board/placed/internal/worker"
-	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/ws"
 )
@@ -61,7 +61,7 @@ func dutyFor(path string) duty.Set {
 	case boardPath, configPath, placementsPath, websocketPath:
 		return duty.ShowTiles
 	}
-	if strings.HasPrefix(path, chunksPrefix) || strings.HasPrefix(path, live.Prefix) {
+	if strings.HasPrefix(path, chunksPrefix) || strings.HasPrefix(path, polling.Prefix) {
 		return duty.ShowTiles
 	}
 	return duty.ShowRecords

@@ -7,15 +7,15 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/duty"
+	"github.com/placed-board/placed/transport/eventstream"
 	"github.com/placed-board/placed/transport/internal/params"
 	"github.com/placed-board/placed/transport/internal/picture"
 	"github.com/placed-board/placed/transport/problem"
-	"github.com/placed-board/placed/transport/stream"
 )
 
-// eventStream has the route of the event stream. Package stream sends the events.
+// eventStream has the route of the event stream. Package eventstream sends the events.
 type eventStream struct {
-	streams *stream.Server
+	streams *eventstream.Server
 	access  *access
 	board   BoardReader
 }
@@ -35,24 +35,24 @@ func (e *eventStream) getEvents(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readStreamRequest reads where a client wants to begin, and which placements it wants.
-func readStreamRequest(r *http.Request) (stream.Request, error) {
+func readStreamRequest(r *http.Request) (eventstream.Request, error) {
 	query, err := params.Query(r, "after", "rect", "user")
 	if err != nil {
-		return stream.Request{}, err
+		return eventstream.Request{}, err
 	}
 	// The header wins, because a browser's EventSource reconnects to its first URL.
-	request := stream.Request{After: cmp.Or(r.Header.Get("Last-Event-ID"), query["after"])}
+	request := eventstream.Request{After: cmp.Or(r.Header.Get("Last-Event-ID"), query["after"])}
 	if text, given := query["rect"]; given {
 		rect, ok := picture.ParseRect(text)
 		if !ok {
-			return stream.Request{}, problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
+			return eventstream.Request{}, problem.New(problem.BadRequest, "send rect as X,Y,WIDTH,HEIGHT")
 		}
 		request.Rect = rect
 	}
 	if text, given := query["user"]; given {
 		name, err := board.ParseName(text)
 		if err != nil {
-			return stream.Request{}, problem.New(problem.UserName, err.Error())
+			return eventstream.Request{}, problem.New(problem.UserName, err.Error())
 		}
 		request.User = name
 	}

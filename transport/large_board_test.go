@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/internal/player"
 	"github.com/placed-board/placed/transport/admin/moderate"
 	"github.com/placed-board/placed/transport/internal/respond"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -90,7 +90,7 @@ func TestLargeBoardsHavePictures(t *testing.T) {
 			h.settings()
 			h.paintSquare("ada", c.width-5, c.height-5, 5, 31)
 			h.paintSquare("troll", 10, 10, 5, 20)
-			atMs := (time.Now().UnixMilli()/past.StepMs + 1) * past.StepMs
+			atMs := (time.Now().UnixMilli()/pastboard.StepMs + 1) * pastboard.StepMs
 			pastBoard := fmt.Sprintf("/api/v1/past/%016x/board%%s?at_ms=%d", h.deps.Board.Epoch(), atMs)
 			corner := fmt.Sprintf("rect=%d,%d,500,500", c.width-500, c.height-500)
 

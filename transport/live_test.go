@@ -17,14 +17,14 @@ import (
 	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/internal/params"
-	"github.com/placed-board/placed/transport/live"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
 
 // secondPath returns the path of a second, counted from the one that has not ended yet.
 func secondPath(fromNow int64) string {
-	return fmt.Sprintf("%s%s/%d", live.Prefix, params.EpochText(testEpoch), time.Now().Unix()+fromNow)
+	return fmt.Sprintf("%s%s/%d", polling.Prefix, params.EpochText(testEpoch), time.Now().Unix()+fromNow)
 }
 
 func (h *harness) second(path string) *wire.Second {
@@ -40,7 +40,7 @@ func (h *harness) second(path string) *wire.Second {
 // A cache keeps a second with its headers, so each second says what was true for it.
 func TestSecondTellsOfAnOutage(t *testing.T) {
 	bubbleHTTP(t, nil, func(t *testing.T, h *harness) {
-		header := func(path string) string { return h.do("GET", path, "").Header.Get(live.HeaderOutage) }
+		header := func(path string) string { return h.do("GET", path, "").Header.Get(polling.HeaderOutage) }
 		before, during, after := secondPath(-3), secondPath(-2), secondPath(-1)
 		got := []string{header(before)}
 		h.fake.outage.Store(true)
@@ -81,15 +81,15 @@ func TestSecondIsTheSameForAll(t *testing.T) {
 // A page whose clock is wrong, or whose board was restored, learns where to go on.
 func TestSecondsThatDoNotExist(t *testing.T) {
 	bubbleHTTP(t, func(cfg *Config) { cfg.AllowedOrigins = []string{"https://example.org"} }, func(t *testing.T, h *harness) {
-		now, ours := time.Now().Unix(), live.Prefix+params.EpochText(testEpoch)
+		now, ours := time.Now().Unix(), polling.Prefix+params.EpochText(testEpoch)
 		for _, path := range []string{
 			secondPath(-wire.SecondsKept - 1), secondPath(-3600), secondPath(1), secondPath(3600),
 			ours + "/0", ours + "/-1", ours + "/9223372036854775807", ours + "/99999999999999999999", ours + "/now",
 			fmt.Sprintf("%s/0%d", ours, now), fmt.Sprintf("%s/+%d", ours, now),
-			fmt.Sprintf("%s%016X/%d", live.Prefix, testEpoch, now), fmt.Sprintf("%s%016x/%d", live.Prefix, testEpoch+1, now),
+			fmt.Sprintf("%s%016X/%d", polling.Prefix, testEpoch, now), fmt.Sprintf("%s%016x/%d", polling.Prefix, testEpoch+1, now),
 		} {
 			res := h.do("GET", path, "")
-			if res.StatusCode != 404 || res.Header.Get(live.HeaderSecond) != fmt.Sprint(now-1) || res.Header.Get(live.HeaderEpoch) != params.EpochText(testEpoch) ||
+			if res.StatusCode != 404 || res.Header.Get(polling.HeaderSecond) != fmt.Sprint(now-1) || res.Header.Get(polling.HeaderEpoch) != params.EpochText(testEpoch) ||
 				res.Header.Get("Vary") != "Origin" {
 				t.Errorf("%s: got %d with %v", path, res.StatusCode, res.Header)
 			}
@@ -125,7 +125,7 @@ func TestBoardNamesItsSecond(t *testing.T) {
 		want := func(what string, second int64, path string, header ...string) response {
 			t.Helper()
 			res := h.do("GET", path, "", header...)
-			if got := res.Header.Get(live.HeaderSecond); got != strconv.FormatInt(began+second, 10) {
+			if got := res.Header.Get(polling.HeaderSecond); got != strconv.FormatInt(began+second, 10) {
 				t.Errorf("%s: the second is %q, want %d", what, got, began+second)
 			}
 			return res
@@ -277,7 +277,7 @@ func TestSecondsNameEditedGroups(t *testing.T) {
 	g, path := h.foundWithDot(ann, "Red")
 	wantStatus(t, "the removal", h.do("DELETE", path, "", ann), 204)
 	_, open := h.deps.Board.Seconds()
-	second := h.second(fmt.Sprintf("%s%s/%d", live.Prefix, params.EpochText(h.deps.Board.Epoch()), open))
+	second := h.second(fmt.Sprintf("%s%s/%d", polling.Prefix, params.EpochText(h.deps.Board.Epoch()), open))
 	if want := []board.GroupVersion{{ID: g.ID, Version: g.Version + 1}}; !slices.Equal(second.Groups, want) {
 		t.Errorf("got %v, want %v", second.Groups, want)
 	}

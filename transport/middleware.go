@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/placed-board/placed/transport/httpjson"
-	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/page"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -97,7 +97,7 @@ func (s *Server) dispatch(w http.ResponseWriter, r *http.Request) {
 	private := s.access.private()
 	if !private && r.URL.Path == boardPath && isRead(r.Method) { // the busiest route skips the mux
 		s.metrics.boardRequests.Inc()
-		if err := s.liveboard.GetBoard(s.clients.CountDownloads(w, r), r); err != nil {
+		if err := s.fullboard.GetBoard(s.clients.CountDownloads(w, r), r); err != nil {
 			s.problems.Write(w, r, err)
 		}
 		return
@@ -142,7 +142,7 @@ func lacksFinalSlash(r *http.Request, pattern string) bool {
 // checkRate counts a request against the rate limit for its path. Health checks have none.
 func (s *Server) checkRate(w http.ResponseWriter, r *http.Request) error {
 	path := r.URL.Path
-	isLiveFeed := strings.HasPrefix(path, live.Prefix)
+	isLiveFeed := strings.HasPrefix(path, polling.Prefix)
 	switch {
 	case path == livezPath || path == readyzPath:
 		return nil

@@ -13,7 +13,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/histories"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -152,7 +152,7 @@ func (h *harness) useLinkAs(link, name string) response {
 }
 
 // importedAnn is a history in which only "ann" has placed, before the board was imported.
-type importedAnn struct{ histories.Source }
+type importedAnn struct{ placementlog.Source }
 
 func (importedAnn) UserHistory(_ context.Context, user board.UserID, _ board.HistoryQuery) ([]board.HistoryItem, board.HistoryCursor, error) {
 	if user != "ann" {

@@ -11,8 +11,8 @@ import (
 	"github.com/placed-board/placed/transport/admin"
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/limit"
-	"github.com/placed-board/placed/transport/live"
 	"github.com/placed-board/placed/transport/place2017"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/problem"
 )
 
@@ -34,7 +34,7 @@ type admission struct {
 }
 
 // ungatedPrefixes begin the paths of the API that never wait, because a page needs them to show the board.
-var ungatedPrefixes = []string{configPath, live.Prefix, chunksPrefix, overviewPath}
+var ungatedPrefixes = []string{configPath, polling.Prefix, chunksPrefix, overviewPath}
 
 // isGated reports whether requests for a path wait at the gate.
 func isGated(path string) bool {

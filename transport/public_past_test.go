@@ -14,9 +14,9 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/test/kit/testjson"
-	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/slowcache"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/wire"
 )
 
@@ -49,7 +49,7 @@ func (h *harness) differsAt(res response, x, y int) bool {
 func TestRollbackHidesFromThePublic(t *testing.T) {
 	h := startReal(t, nil, nil)
 	h.paint("troll", 1, 2)
-	atMs := (time.Now().UnixMilli()/past.StepMs + 1) * past.StepMs
+	atMs := (time.Now().UnixMilli()/pastboard.StepMs + 1) * pastboard.StepMs
 	eventually(t, "the next second", func() bool { return time.Now().UnixMilli() > atMs })
 	await := func(want bool) {
 		t.Helper()
@@ -63,7 +63,7 @@ func TestRollbackHidesFromThePublic(t *testing.T) {
 	testjson.Decode(t, h.admin("POST", "/admin/v1/rollback", `{"user":"troll","since_ms":1,"dry_run":false}`).body, &job)
 	await(false)
 	for _, path := range []string{"/admin/v1/tiles/1/2/history", "/admin/v1/users/troll/history"} {
-		items := adminGet[histories.Page](h, path).Items
+		items := adminGet[placementlog.Page](h, path).Items
 		if first := items[len(items)-1]; first.User != "troll" || !first.Hidden {
 			t.Errorf("%s: the staff sees %+v", path, items)
 		}

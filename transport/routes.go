@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/placed-board/placed/transport/auth"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
 	"github.com/placed-board/placed/transport/route"
 )
 
@@ -35,11 +35,11 @@ const (
 func (s *Server) publicRoutes() []route.Route {
 	return []route.Route{
 		// The board as it is now.
-		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.liveboard.GetBoard},
-		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.liveboard.GetBoardPNG},
-		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.liveboard.GetOverview},
-		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.liveboard.GetChunk},
-		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Costly: true, Handle: s.liveboard.GetTile},
+		{Method: "GET", Path: boardPath, Role: route.Anyone, Handle: s.fullboard.GetBoard},
+		{Method: "GET", Path: "/api/v1/board.png", Role: route.Anyone, Handle: s.fullboard.GetBoardPNG},
+		{Method: "GET", Path: overviewPath, Role: route.Anyone, Handle: s.fullboard.GetOverview},
+		{Method: "GET", Path: chunksPrefix + "{col}/{row}", Role: route.Anyone, Handle: s.fullboard.GetChunk},
+		{Method: "GET", Path: "/api/v1/tiles/{x}/{y}", Role: route.Anyone, Costly: true, Handle: s.fullboard.GetTile},
 		{Method: "GET", Path: "/api/v1/events", Role: route.Anyone, Handle: s.events.getEvents},
 
 		// Placing. The user's actor enforces bans, so the POST takes everybody who is signed in.
@@ -121,11 +121,11 @@ func (s *Server) staffRoutes() []route.Route {
 		{Method: "GET", Path: "/users/{user}/history", Role: route.Moderator, Handle: s.histories.GetUserHistory},
 		{
 			Method: "GET", Path: "/past/board", Role: route.Moderator,
-			Handle: s.past.GetUnfilteredBoard, Timeout: past.UnfilteredTimeout,
+			Handle: s.past.GetUnfilteredBoard, Timeout: pastboard.UnfilteredTimeout,
 		},
 		{
 			Method: "GET", Path: "/past/board.png", Role: route.Moderator,
-			Handle: s.past.GetUnfilteredBoardPNG, Timeout: past.UnfilteredTimeout,
+			Handle: s.past.GetUnfilteredBoardPNG, Timeout: pastboard.UnfilteredTimeout,
 		},
 		{Method: "GET", Path: "/finished-events/{event}/{file}", Role: route.Moderator, Handle: s.atlas.GetStaffFile},
 		{Method: "GET", Path: "/attachments/{kind}/{id}", Role: route.Operator, Handle: s.page.GetAttachment},

@@ -21,8 +21,8 @@ import (
 	"github.com/placed-board/placed/internal/counters"
 	"github.com/placed-board/placed/transport/about"
 	"github.com/placed-board/placed/transport/auth"
+	"github.com/placed-board/placed/transport/fullboard"
 	"github.com/placed-board/placed/transport/httpjson"
-	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/wire"
 )
@@ -258,7 +258,7 @@ func FuzzBoardPNG(f *testing.F) {
 			return
 		}
 		settings := board.Settings{Width: decoded.Width, Height: decoded.Height, Palette: make([]board.PaletteEntry, 1+colours%256)}
-		api := liveboard.New(liveboard.Deps{
+		api := fullboard.New(fullboard.Deps{
 			Chunks:   &fakeSystem{body: body},
 			Settings: func() board.SettingsRecord { return board.SettingsRecord{Settings: settings} },
 			Metrics:  &counters.Set{Registry: prometheus.NewRegistry()},

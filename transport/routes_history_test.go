@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/pagetoken"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/transport/problem"
 )
 
-func getHistory(t testing.TB, h *harness, path, cache string) histories.Page {
+func getHistory(t testing.TB, h *harness, path, cache string) placementlog.Page {
 	t.Helper()
 	res := h.do("GET", path, "")
-	var page histories.Page
+	var page placementlog.Page
 	if res.StatusCode != 200 || json.Unmarshal(res.body, &page) != nil || res.Header.Get("Cache-Control") != cache || res.Header.Get("Set-Cookie") != "" {
 		t.Fatalf("%s: %d %v %s", path, res.StatusCode, res.Header, res.body)
 	}

@@ -15,23 +15,23 @@ import (
 	"github.com/placed-board/placed/transport/auth"
 	"github.com/placed-board/placed/transport/blocklist"
 	"github.com/placed-board/placed/transport/directory"
+	"github.com/placed-board/placed/transport/eventstream"
+	"github.com/placed-board/placed/transport/fullboard"
 	"github.com/placed-board/placed/transport/groups"
-	"github.com/placed-board/placed/transport/histories"
 	"github.com/placed-board/placed/transport/internal/certificate"
 	"github.com/placed-board/placed/transport/internal/pageurl"
 	"github.com/placed-board/placed/transport/internal/sniff"
 	"github.com/placed-board/placed/transport/limit"
-	"github.com/placed-board/placed/transport/live"
-	"github.com/placed-board/placed/transport/liveboard"
 	"github.com/placed-board/placed/transport/page"
-	"github.com/placed-board/placed/transport/past"
+	"github.com/placed-board/placed/transport/pastboard"
+	"github.com/placed-board/placed/transport/placementlog"
 	"github.com/placed-board/placed/transport/placing"
+	"github.com/placed-board/placed/transport/polling"
 	"github.com/placed-board/placed/transport/preview"
 	"github.com/placed-board/placed/transport/problem"
 	"github.com/placed-board/placed/transport/rankings"
 	"github.com/placed-board/placed/transport/route"
 	"github.com/placed-board/placed/transport/signin"
-	"github.com/placed-board/placed/transport/stream"
 	"github.com/placed-board/placed/transport/ws"
 )
 
@@ -68,7 +68,7 @@ type Server struct {
 
 	// Long-lived connections.
 	sessions *ws.Server
-	streams  *stream.Server
+	streams  *eventstream.Server
 
 	// The handlers. routes.go says which routes they serve.
 	about       *about.API
@@ -78,12 +78,12 @@ type Server struct {
 	directory   *directory.API
 	events      *eventStream
 	groupsAPI   *groups.API
-	histories   *histories.API
+	histories   *placementlog.API
 	clients2017 *clients2017
-	live        *live.Server
-	liveboard   *liveboard.API
+	live        *polling.Server
+	fullboard   *fullboard.API
 	page        *page.API
-	past        *past.API
+	past        *pastboard.API
 	placing     *placing.API
 	preview     *preview.API
 	rankings    *rankings.API

@@ -14,7 +14,7 @@ import (
 	"github.com/placed-board/placed/bench/internal/target"
 	"github.com/placed-board/placed/bench/load"
 	"github.com/placed-board/placed/bench/measure"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -78,7 +78,7 @@ func (r *run) startPainted(ctx context.Context) error {
 	}
 	if painted != nil { // this is quick, unless the kept board lacks the files of its past
 		cacheDir := backup.DataDir{Dir: r.Node.DataDir}.Cache()
-		err := r.location().Use(ctx, func(st store.Loader) error { return past.WriteCheckpoints(ctx, st, cacheDir) })
+		err := r.location().Use(ctx, func(st store.Loader) error { return replay.WriteCheckpoints(ctx, st, cacheDir) })
 		if err != nil {
 			return err
 		}

@@ -46,7 +46,7 @@ var costs = []cost{
 	},
 	{
 		name: "the slider",
-		own:  []string{`pastboard\.`, `services/history/past\.`, `transport/past\.`, `CompressIfSmaller`},
+		own:  []string{`pastcache\.`, `services/history/replay\.`, `transport/pastboard\.`, `CompressIfSmaller`},
 	},
 	{
 		name: "rankings",
@@ -61,7 +61,7 @@ var costs = []cost{
 	},
 	{
 		name: "the event stream",
-		own:  []string{`transport/stream\.`, `services/history/stream\.\(\*Follower\)`, `services/history/stream\.Reader`},
+		own:  []string{`transport/eventstream\.`, `services/history/sequencer\.\(\*Follower\)`, `services/history/sequencer\.Reader`},
 	},
 	{
 		name: "groups",

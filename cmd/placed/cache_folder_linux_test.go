@@ -16,7 +16,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store/cassandra"
 	"github.com/placed-board/placed/test/kit/cassandratest"
 	"github.com/placed-board/placed/test/kit/smalldisk"
@@ -42,7 +42,7 @@ func importBoard(t *testing.T, colour int) (keyspace []string, dir string) {
 		t.Fatal(err)
 	}
 	defer st.Close()
-	if err := past.WriteCheckpoints(t.Context(), st, filepath.Join(dir, "cache")); err != nil {
+	if err := replay.WriteCheckpoints(t.Context(), st, filepath.Join(dir, "cache")); err != nil {
 		t.Fatal(err)
 	}
 

@@ -20,7 +20,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/history"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -218,7 +218,7 @@ func TestFilmOfPastBoards(t *testing.T) {
 		}
 		return all
 	}
-	boards := past.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
+	boards := replay.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
 	got := frames(film.PastDots(t.Context(), boards))
 	public := ExportConfig{Span: history.Span{Rect: film.Rect}, Public: true}
 	if !slices.Equal(got, frames(Dots(t.Context(), st, public))) || slices.Max(got) == 0 {
@@ -386,7 +386,7 @@ func every(t *testing.T, fromMs, toMs, stepMs int64) []int64 {
 
 func shortFilm(t *testing.T, st history.Store, r board.Rect, firstMs, lastMs int64) Film {
 	t.Helper()
-	boards := past.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
+	boards := replay.New(st, history.NewRuleCache(st), nil, "", 0, slog.New(slog.DiscardHandler))
 	film, err := ShortFilm(t.Context(), boards, r, firstMs, lastMs, 1)
 	if err != nil {
 		t.Fatal(err)

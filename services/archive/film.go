@@ -15,7 +15,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/history"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 )
 
 // FilmPixelsMax limits the pixels of all frames of a GIF, and so the size of its file.
@@ -107,7 +107,7 @@ const (
 
 // ShortFilm plans a film of about ten seconds, from the board at firstMs to the board at lastMs. Each frame adds about as many placements.
 // A scale above 1 must leave room for two frames.
-func ShortFilm(ctx context.Context, boards *past.Past, r board.Rect, firstMs, lastMs int64, scale int) (Film, error) {
+func ShortFilm(ctx context.Context, boards *replay.Past, r board.Rect, firstMs, lastMs int64, scale int) (Film, error) {
 	tiles := r.Width * r.Height
 	frames, shrink := min(shortFilmFrames, shortFilmPixelsMax/(tiles*scale*scale)), 1
 	if frames < shortFilmFramesMin && scale == 1 {
@@ -137,7 +137,7 @@ func (f *Film) pixels() board.Rect {
 
 // PastDots yields the public changes from each of the film's frames to the next.
 // It draws one past board for each frame, so unlike Dots it does not read the whole history.
-func (f *Film) PastDots(ctx context.Context, boards *past.Past) iter.Seq2[Dot, error] {
+func (f *Film) PastDots(ctx context.Context, boards *replay.Past) iter.Seq2[Dot, error] {
 	return func(yield func(Dot, error) bool) {
 		times := slices.Compact(slices.Clone(f.TimesMs))
 		shown, frame := history.NewPicture(f.Rect), 0

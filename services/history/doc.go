@@ -18,7 +18,7 @@
 //	OfTile, OfUser            the placements of one tile or one user, newest first
 //	Placements                all placements of an area and a period, in time order
 //	PublicPlacements          the same, without what the public may not see
-//	BoardAt, BoardNow         one picture, for programs that ask only once; a node uses package past
+//	BoardAt, BoardNow         one picture, for programs that ask only once; a node uses package replay
 //	AffectedBy, CountChanged  what a job changes in the public past
 //	Bookmark                  whether the public past has changed since something was derived from it
 //	Sampler                   the times of a film's frames

@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/services/history/historytest"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
 	"github.com/placed-board/placed/store/storetest"
@@ -94,7 +94,7 @@ func TestTheEndOfAHistoryNeedsFewReads(t *testing.T) {
 	}
 	e.Paint("ann", at, 2)
 	created := e.Store.Create(t.Context(), store.Meta{Format: store.FormatVersion, Shards: board.Shards, Epoch: 1})
-	if err := errors.Join(created, past.WriteCheckpoints(t.Context(), e.Store, t.TempDir())); err != nil {
+	if err := errors.Join(created, replay.WriteCheckpoints(t.Context(), e.Store, t.TempDir())); err != nil {
 		t.Fatal(err)
 	}
 	st := &storetest.CountingStore{Store: e.Store}

@@ -31,7 +31,7 @@ import (
 	"github.com/placed-board/placed/actors/settings"
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/internal/upkeep"
-	"github.com/placed-board/placed/services/history/stream"
+	"github.com/placed-board/placed/services/history/sequencer"
 	"github.com/placed-board/placed/store"
 )
 
@@ -43,7 +43,7 @@ type Operator struct {
 	peers  *membership.Peers
 	health *membership.Health
 	reader *query.Reader
-	recent *stream.Recent // the placements of the last few minutes
+	recent *sequencer.Recent // the placements of the last few minutes
 }
 
 // NewOperator returns the Operator of a node.
@@ -52,7 +52,7 @@ func NewOperator(
 ) *Operator {
 	return &Operator{
 		node: n, router: r, peers: peers, health: health, reader: reader,
-		recent: stream.NewRecent(n.Store, reader.PublicRule()),
+		recent: sequencer.NewRecent(n.Store, reader.PublicRule()),
 	}
 }
 

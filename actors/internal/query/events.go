@@ -7,7 +7,7 @@ import (
 	"github.com/placed-board/placed/actors/feed"
 	"github.com/placed-board/placed/actors/internal/node"
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/services/history/stream"
+	"github.com/placed-board/placed/services/history/sequencer"
 	"github.com/placed-board/placed/store"
 )
 
@@ -19,7 +19,7 @@ func (r *Reader) EventsEnd(ctx context.Context) (uint64, error) {
 	return end, r.reportEventsError(ctx, err)
 }
 
-// EventRows returns a batch of rows of the event journal, starting at row number from. See stream.Reader.Rows.
+// EventRows returns a batch of rows of the event journal, starting at row number from. See sequencer.Reader.Rows.
 func (r *Reader) EventRows(ctx context.Context, from uint64) ([][]board.HistoryItem, error) {
 	rows, err := r.eventReader(ctx).Rows(ctx, from)
 	return rows, r.reportEventsError(ctx, err)
@@ -34,13 +34,13 @@ func (r *Reader) reportEventsError(ctx context.Context, err error) error {
 	return r.reportStoreError("events", store.Events(), err)
 }
 
-func (r *Reader) eventReader(ctx context.Context) stream.Reader {
+func (r *Reader) eventReader(ctx context.Context) sequencer.Reader {
 	readChunk := func(c board.ChunkID) (uint64, *board.Tiles) {
-		// A timeout gives sequence 0. stream.Reader then treats the chunk as if the feed had not caught up yet.
+		// A timeout gives sequence 0. sequencer.Reader then treats the chunk as if the feed had not caught up yet.
 		image, _ := r.Chunk(ctx, c)
 		return image.Sequence, image.Tiles
 	}
-	return stream.Reader{Store: r.node.Store, Rules: r.publicRule, Chunk: readChunk}
+	return sequencer.Reader{Store: r.node.Store, Rules: r.publicRule, Chunk: readChunk}
 }
 
 // JobsNode returns the address of the node that runs the jobs, or "" while none does.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/placed-board/placed/board"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 )
 
@@ -39,7 +39,7 @@ func Paint(ctx context.Context, st store.Loader, h *History, cacheDir string, pr
 		{"the event journal", p.writeEvents},
 		{"the players' rows", p.writeUsers},
 		{"the players' networks", p.writeNetworks},
-		{"the checkpoints", func(ctx context.Context) error { return past.WriteCheckpoints(ctx, st, cacheDir) }},
+		{"the checkpoints", func(ctx context.Context) error { return replay.WriteCheckpoints(ctx, st, cacheDir) }},
 	}
 	for _, step := range steps {
 		progress(step.name)

@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/services/history"
 	"github.com/placed-board/placed/services/history/historytest"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/services/people/groups/artwork"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/mem"
@@ -58,7 +58,7 @@ func startParty(t *testing.T) *party {
 	settings := func(ctx context.Context) ([]board.SettingsRecord, error) { return store.ReadSettings(ctx, st, 1) }
 	p.Library = NewLibrary(Config{
 		Dir: t.TempDir(), Store: st,
-		Past:        past.New(st, history.NewRuleCache(st), settings, "", 0, slog.New(slog.DiscardHandler)),
+		Past:        replay.New(st, history.NewRuleCache(st), settings, "", 0, slog.New(slog.DiscardHandler)),
 		Corrections: corrections{}, Groups: &p.groups,
 		Settings: func() board.SettingsRecord { return *p.settings.Load() },
 	})

@@ -16,7 +16,7 @@ import (
 	"github.com/placed-board/placed/internal/filewarn"
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/services/history"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 )
 
@@ -29,7 +29,7 @@ type Config struct {
 	Epoch       uint64
 	Store       store.Store
 	Rules       *history.RuleCache // the node's; optional
-	Past        *past.Past         // draws the films
+	Past        *replay.Past       // draws the films
 	Corrections history.Corrections
 	Groups      Groups
 	Settings    func() board.SettingsRecord // the node's

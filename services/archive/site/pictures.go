@@ -205,7 +205,7 @@ func (l *Library) writeFrames(
 	if len(pace) > 0 {
 		dueMs = slices.Compact(pace.Frames(pace[0]-1, event.EndMs, count))
 	}
-	counts, err := replay(ctx, l.cfg.Store, event, picture, func(p *board.Placement, player board.UserID) error {
+	counts, err := replayEvent(ctx, l.cfg.Store, event, picture, func(p *board.Placement, player board.UserID) error {
 		for ; len(dueMs) > 0 && p.AtMs > dueMs[0]; dueMs = dueMs[1:] {
 			frame := len(framesMs)
 			framesMs = append(framesMs, dueMs[0])
@@ -224,9 +224,9 @@ func (l *Library) writeFrames(
 	return append(framesMs, counts.lastMs), counts, err
 }
 
-// replay paints an event's public placements into a picture, and counts them. It calls visit before it paints each.
+// replayEvent paints an event's public placements into a picture, and counts them. It calls visit before it paints each.
 // player is "" unless a player has made the placement during this event.
-func replay(
+func replayEvent(
 	ctx context.Context, st history.Reader, event record, picture *history.Picture,
 	visit func(p *board.Placement, player board.UserID) error,
 ) (*counts, error) {

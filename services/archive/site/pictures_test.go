@@ -18,7 +18,7 @@ func TestImportedPicturesAndAreasAreNotInTheTotals(t *testing.T) {
 		w.Add(p, board.Point{X: x})
 	}
 	picture := history.NewPicture(board.Rect{Width: 3, Height: 1})
-	counts, err := replay(t.Context(), st, record{EndMs: 9}, picture, func(*board.Placement, board.UserID) error { return nil })
+	counts, err := replayEvent(t.Context(), st, record{EndMs: 9}, picture, func(*board.Placement, board.UserID) error { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}

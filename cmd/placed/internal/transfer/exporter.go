@@ -10,7 +10,7 @@ import (
 	"github.com/placed-board/placed/internal/memlimit"
 	"github.com/placed-board/placed/services/archive"
 	"github.com/placed-board/placed/services/history"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/services/people"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/transport/admin/operate"
@@ -19,13 +19,13 @@ import (
 // exporter implements operate.Exporter on the node's store.
 type exporter struct {
 	store  store.Store
-	past   *past.Past
+	past   *replay.Past
 	names  *people.Service
 	memory memlimit.Limit
 }
 
 // NewExporter returns the exporter for the downloads that a running node serves.
-func NewExporter(st store.Store, boards *past.Past, names *people.Service, memory memlimit.Limit) operate.Exporter {
+func NewExporter(st store.Store, boards *replay.Past, names *people.Service, memory memlimit.Limit) operate.Exporter {
 	return exporter{st, boards, names, memory}
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/internal/safefile"
 	"github.com/placed-board/placed/services/archive"
-	"github.com/placed-board/placed/services/history/past"
+	"github.com/placed-board/placed/services/history/replay"
 	"github.com/placed-board/placed/store"
 	"github.com/placed-board/placed/store/backup"
 )
@@ -89,7 +89,7 @@ func (c *ImportCommand) Run(ctx context.Context, s *terminal.Streams) (err error
 	start := time.Now()
 	report, err := archive.Import(ctx, st, config)
 	if err == nil {
-		_ = past.WriteCheckpoints(ctx, st, c.cacheDir()) // the board is complete; a node writes any checkpoints that are missing
+		_ = replay.WriteCheckpoints(ctx, st, c.cacheDir()) // the board is complete; a node writes any checkpoints that are missing
 	}
 	bar.clear()
 	if err = errors.Join(err, st.Close()); err != nil {

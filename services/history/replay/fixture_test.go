@@ -1,0 +1,9 @@
+package replay
+
+import "github.com/placed-board/placed/services/history/historytest"
+
+var stage = historytest.Stage
+
+func must[T any](value T, err error) T { return historytest.Must(value, err) }
+
+const hourMs = 3_600_000
