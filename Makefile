@@ -14,7 +14,7 @@ ALL_TAGS := integration,campaign,crashpoints,figures
 # These packages take longest, so they start first.
 FIRST := ./cmd/placed ./transport
 # The race detector leaves out what has no concurrency to check (documents, configurations, types, the cores of the actors), and the benchmarks.
-racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|test/(contract|system|browser)|board|wire|actors/(crashpoint|envelope|feed|partition|region|settings|shard|subscriber|user)|bench|client/web)(/|$$)')
+racing = $$($(GO) list ./... | grep -vE '/(docs|deploy|test/(contract|system|browser)|board|wire|actors/(crashpoint|internal/(envelope|partition)|feed|region|settings|shard|subscriber|user)|bench|client/web)(/|$$)')
 # Where the browser tests leave screenshots: of each failure, and those of `make page-shots`. Only the last run's are kept.
 PAGE_SHOTS := $(CURDIR)/results/page
 

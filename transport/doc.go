@@ -6,11 +6,12 @@
 //
 // The handlers are in packages by subject:
 //
-//   - fullboard: the board as it is now, its pictures and its tiles
+//   - fullboard: the full board as it is now, its pictures and its tiles
+//   - pastboard: the board at an earlier time, and heat maps
 //   - placing: a placement by POST, and the opening of a websocket
-//   - live: the live feed, for pages that poll
-//   - stream: the event stream
-//   - past, histories: earlier boards and heat maps; the histories of tiles and users
+//   - polling: the live feed, for pages that poll
+//   - eventstream: every placement, as server-sent events
+//   - placementlog: the histories of tiles and users
 //   - rankings, groups, directory: the top lists; editing and following groups; the list of groups
 //   - page, preview, atlas: the web page; the previews of links; the pages of finished events
 //   - signin, about: signing in by name; the config and the OpenAPI document

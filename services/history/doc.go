@@ -26,11 +26,12 @@
 //
 // The packages below build on this one:
 //
-//	past      the board at any time
-//	heat      heat maps
-//	painters  who has painted in an area, for moderators
-//	stream    all placements in one order, for the event stream
-//	ranking   rankings of players and groups
-//	jobplan   the tiles that a rollback, an undo or a stamp has to write
-//	verify    the check of the invariants
+//	replay     the board at any time
+//	heat       heat maps
+//	painters   who has painted in an area, for moderators
+//	timing     how regularly a player places, which tells bots from people
+//	sequencer  all placements in one order, for the event stream
+//	ranking    rankings of players and groups
+//	jobplan    the tiles that a rollback, an undo or a stamp has to write
+//	verify     the check of the invariants
 package history

@@ -15,8 +15,7 @@ var mayRename = regexp.MustCompile("^" + module + "(" + strings.Join([]string{
 
 	// These folders are no part of the product.
 	"bench/",
-	"test/kit/",
-	"test/kit/cassandratest/",
+	"test/",
 }, "|") + ")")
 
 // TestOnlySafefileRenames: code that replaces a file by itself easily forgets a sync, and a power cut loses the file.

@@ -17,49 +17,65 @@ const module = "github.com/placed-board/placed/"
 // The tables below say which package may import which. Read a row as "the left side may import the right side".
 // Each table begins with its highest layer, and imports only go down. Test files may import anything.
 
-// folderImports has the top-level folders. Each name includes the packages below it, which may import each other unless a table below restricts them.
+// folderImports has the top-level folders. Each name includes the packages below it, which may import each other
+// unless a table below restricts them.
 var folderImports = map[string][]string{
-	// Programs. Only cmd connects transport, actors and cluster.
-	"cmd":      {"transport", "app", "actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "client", "wire", "board"},
-	"bench":    {"docs", "transport", "archive", "history", "internal", "store", "client", "wire", "board"},
+	// Programs, and test tooling. Only cmd connects transport, actors and cluster.
+	"cmd":      {"transport", "app", "actors", "cluster", "services", "store", "client", "internal", "wire", "board"},
+	"bench":    {"test/kit", "transport", "services", "store", "client", "internal", "wire", "board", "docs"},
 	"examples": {"client", "board"},
+	"test":     {"app", "actors", "services", "store", "client", "internal", "wire", "board"},
 
-	// The services of a node. The tests of transport use it, so it must not import transport.
-	"app": {"actors", "cluster", "archive", "moderation", "people", "history", "internal", "store", "board"},
+	// The wiring of the services. The tests of transport use it, so it must not import transport.
+	"app": {"actors", "cluster", "services", "store", "internal", "board"},
 
-	// The parts of a node. transport, actors and cluster never import each other.
-	"transport":  {"docs", "moderation", "people", "internal", "wire", "board"},
-	"actors":     {"history", "internal", "store", "wire", "board"},
-	"cluster":    {"internal"},
-	"archive":    {"history", "internal", "store", "board"},
-	"moderation": {"people", "internal", "board"},
-	"people":     {"internal", "store", "board"},
+	// The parts of a node, which never import each other.
+	"transport": {
+		"services/moderation", "services/people", "services/history/timing", "internal", "wire", "board", "docs",
+	},
+	"actors":  {"services/history", "store", "internal", "wire", "board"},
+	"cluster": {"internal"},
+
+	// The features around the core.
+	"services": {"store", "internal", "board"},
 
 	// Libraries.
-	"history":  {"internal", "store", "board"},
 	"store":    {"internal", "board"},
-	"internal": {"client", "wire", "board"},
 	"client":   {"internal/retryafter", "internal/safefile", "wire", "board"},
+	"internal": {"board"},
 	"wire":     {"board"},
 	"board":    {},
 	"docs":     {},
 }
 
-// coreImports has the cores, which are the packages beside the shells in actors/. All of them may also import board and store.
-var coreImports = map[string][]string{
-	"actors/internal/envelope":  {"actors/subscriber", "actors/feed", "actors/region", "actors/shard", "actors/user", "wire"},
-	"actors/subscriber":         {"actors/feed", "actors/user", "actors/internal/partition", "wire"},
-	"actors/feed":               {"actors/region", "actors/internal/partition", "wire"},
-	"actors/region":             {"actors/shard", "actors/internal/partition"},
-	"actors/shard":              {"actors/user", "actors/internal/partition"},
-	"actors/user":               {"actors/internal/partition", "wire"},
-	"actors/settings":           {"actors/internal/partition"},
-	"actors/internal/partition": {},
-	"actors/crashpoint":         {},
+// serviceImports has the folders in services/. For their other imports, see the row "services" of folderImports.
+var serviceImports = map[string][]string{
+	"archive":    {"history", "people/groups/artwork"},
+	"history":    {"people/names"},
+	"moderation": {"people"},
+	"people":     {},
 }
 
-// nodeLayers has the packages in actors/internal/. Each may import the cores and the packages after it, but not actors itself.
-var nodeLayers = []string{"ops", "query", "membership", "fitness", "router", "storeio", "node", "coretest"}
+// coreImports has the packages in actors/ that the simulation runs: the core of each actor, and what the cores share.
+// All of them may also import board and store.
+var coreImports = map[string][]string{
+	"internal/envelope":  {"subscriber", "feed", "region", "shard", "user"},
+	"subscriber":         {"feed", "user", "internal/partition"},
+	"feed":               {"region", "internal/partition"},
+	"region":             {"shard", "internal/partition"},
+	"shard":              {"user", "internal/partition"},
+	"user":               {"internal/partition"},
+	"settings":           {"internal/partition"},
+	"internal/partition": {},
+	"crashpoint":         {},
+}
+
+// wireUsers are the cores that may also import wire.
+var wireUsers = []string{"internal/envelope", "subscriber", "feed", "user"}
+
+// nodeLayers has the other packages in actors/internal/. Each may import the cores and the packages after it, but not
+// actors itself.
+var nodeLayers = []string{"ops", "balance", "query", "membership", "fitness", "router", "storeio", "node", "coretest"}
 
 // commandImports has the packages below cmd/placed/internal/. For their other imports, see the row "cmd" of folderImports.
 var commandImports = map[string][]string{
@@ -80,23 +96,29 @@ var commandImports = map[string][]string{
 }
 
 func TestImportsGoDown(t *testing.T) {
+	checkFolders(t, "", folderImports)
+	checkFolders(t, "services/", serviceImports)
+}
+
+// checkFolders compares the imports between the folders in dir with a table. dir is empty or ends in a slash.
+func checkFolders(t *testing.T, dir string, table map[string][]string) {
+	t.Helper()
 	found := 0
-	for pkg, imports := range listImports(t, "") {
+	for pkg, imports := range listImports(t, dir) {
 		from, _, _ := strings.Cut(pkg, "/")
-		for _, path := range below(module, imports) {
-			to, _, _ := strings.Cut(path, "/")
-			if to == from {
+		for _, path := range below(module+dir, imports) {
+			contains := func(folder string) bool { return strings.HasPrefix(path+"/", folder+"/") }
+			if contains(from) {
 				continue
 			}
 			found++
-			allowed := folderImports[from]
-			if !slices.Contains(allowed, to) && !slices.Contains(allowed, path) {
-				t.Errorf("%s imports %s, which folderImports does not allow", pkg, path)
+			if !slices.ContainsFunc(table[from], contains) {
+				t.Errorf("%s imports %s, which the table does not allow", dir+pkg, dir+path)
 			}
 		}
 	}
-	if found < 50 {
-		t.Errorf("found %d imports between folders, want at least 50", found)
+	if found < len(table) {
+		t.Errorf("found only %d imports between the folders of %q", found, dir)
 	}
 }
 
@@ -115,13 +137,21 @@ var impure = regexp.MustCompile(`\.|^(time|context|sync|math/rand|crypto/rand|os
 // The simulation can replay a seed only while the cores depend on nothing but their arguments.
 func TestCoresImportOnlyLowerCores(t *testing.T) {
 	cores := listImports(t, "actors/")
-	maps.DeleteFunc(cores, func(name string, _ []string) bool { return strings.HasPrefix(name, "internal/") })
+	maps.DeleteFunc(cores, func(name string, _ []string) bool {
+		return slices.Contains(nodeLayers, strings.TrimPrefix(name, "internal/"))
+	})
 	if len(cores) != len(coreImports) {
 		t.Errorf("found %d packages below actors/, but coreImports lists %d", len(cores), len(coreImports))
 	}
 	for name, imports := range cores {
 		pkg := "actors/" + name
-		allowed := append([]string{"board", "store", "internal/player"}, coreImports[pkg]...)
+		allowed := []string{"board", "store", "internal/player"}
+		if slices.Contains(wireUsers, name) {
+			allowed = append(allowed, "wire")
+		}
+		for _, lower := range coreImports[name] {
+			allowed = append(allowed, "actors/"+lower)
+		}
 		for _, path := range imports {
 			switch path, inModule := strings.CutPrefix(path, module); {
 			case inModule && !slices.Contains(allowed, path):
@@ -136,12 +166,14 @@ func TestCoresImportOnlyLowerCores(t *testing.T) {
 func TestNodeLayersImportOnlyLowerLayers(t *testing.T) {
 	const dir = "actors/internal/"
 	packages := listImports(t, dir)
+	isCore := func(name string) bool { return coreImports["internal/"+name] != nil }
+	maps.DeleteFunc(packages, func(name string, _ []string) bool { return isCore(name) })
 	if len(packages) != len(nodeLayers) {
 		t.Errorf("found %d packages in %s, but nodeLayers lists %d", len(packages), dir, len(nodeLayers))
 	}
 	for pkg, imports := range packages {
 		for _, path := range below(module+dir, imports) {
-			if slices.Index(nodeLayers, path) < slices.Index(nodeLayers, pkg) {
+			if !isCore(path) && slices.Index(nodeLayers, path) < slices.Index(nodeLayers, pkg) {
 				t.Errorf("%s imports %s, which is a higher layer", dir+pkg, path)
 			}
 		}
