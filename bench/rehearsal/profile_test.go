@@ -36,7 +36,7 @@ func TestProcessorTimeCountsForItsCause(t *testing.T) {
 		p.Sample = append(p.Sample, sample)
 	}
 	add(8, read, module+"transport/placing.(*API).PostPlacement", serve)
-	add(4, read+" inlined in "+module+"history/past.(*block).update", serve)
+	add(4, read+" inlined in "+module+"services/history/replay.(*block).update", serve)
 	add(2, "syscall.Read", serve)
 	add(1, read)
 	add(1, "runtime.findRunnable")

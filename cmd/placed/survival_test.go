@@ -199,7 +199,7 @@ var storedKinds = []struct{ files, prefix, pattern string }{
 	{"store/claims.go", "", `(?m)^\t(\w+Prefix) += "`},
 	{"services/people/internal/event/*.go", "people:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
 	{"services/people/groups/internal/event/*.go", "groups:", `(?m)^\tkind\w+ +kind = "(\w+)"`},
-	{"cmd/placed/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"|DataDir, "([\w.-]+)"\)`},
+	{"cmd/placed/internal/serve/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"|DataDir, "([\w.-]+)"\)`},
 	{"cmd/placed/internal/*/*.go", "", `\w(?:File|Dir) += "([\w.-]+)"`},
 }
 
