@@ -16,8 +16,8 @@ import (
 	"github.com/placed-board/placed/store"
 )
 
-// shardActor is the shell around shard.Shard: it passes messages to that core, and carries out the core's effects. It is
-// the parent of the user actors.
+// shardActor is the shell around shard.Shard: it passes messages to that core, and carries out the core's effects. It
+// is the parent of the user actors.
 type shardActor struct {
 	*shells
 	index int

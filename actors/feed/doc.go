@@ -1,8 +1,8 @@
 // Package feed combines the regions into the full board, and encodes its changes once for all subscribers of a node.
 //
-// Begin with feed.go. [Feed] keeps the node's copy of the full board (full_board.go). About every 100 ms, it encodes the
-// changes as a frame, which package subscriber writes to the sessions. With many viewers (a crowd), [Fanout] decides
-// when each subscriber may write.
+// Begin with feed.go. [Feed] keeps the node's copy of the full board (full_board.go). About every 100 ms, it encodes
+// the changes as a frame, which package subscriber writes to the sessions. With many viewers (a crowd), [Fanout]
+// decides when each subscriber may write.
 //
 // These terms come from the protocol (docs/protocol.md):
 //   - The protocol calls a frame's number its tick, so every field named Tick holds a frame number. The message [Tick]

@@ -90,7 +90,8 @@ func (s *Shard) confirm(wallMs int64, entry *outboxEntry, sequence, version uint
 	s.freeCapacity(entry)
 	s.countDelays(entry.At.Block(), Delays{Confirmed: 1, WaitedMs: max(wallMs-entry.recordedAtMs, 0)})
 	if entry.Kind == board.KindUser {
-		s.tell(entry.User, user.PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules})
+		applied := user.PlacementApplied{Turn: entry.Turn, Sequence: sequence, Version: version, Rules: s.rules}
+		s.tell(entry.User, applied)
 	} else if entry.job != nil {
 		entry.job.sealedOrPending--
 	}

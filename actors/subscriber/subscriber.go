@@ -273,7 +273,8 @@ func (s *Subscriber) subscribe(wallMs int64, sess *session, m *wire.Subscribe) {
 		sess.state = sessionResuming
 		sess.requestedAtMs = wallMs
 		s.markUnsettled(sess)
-		s.emit(ToFeed{feed.GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume, OpenedAtMs: sess.openedAtMs}})
+		request := feed.GetResume{Subscriber: s.index, Session: sess.id, From: *m.Resume, OpenedAtMs: sess.openedAtMs}
+		s.emit(ToFeed{request})
 		return
 	}
 	s.sendBase(sess)

@@ -46,26 +46,26 @@ var costs = []cost{
 	},
 	{
 		name: "the slider",
-		own:  []string{`pastcache\.`, `services/history/replay\.`, `transport/pastboard\.`, `CompressIfSmaller`},
+		own:  []string{`pastcache\.`, `history/replay\.`, `transport/pastboard\.`, `CompressIfSmaller`},
 	},
 	{
 		name: "rankings",
-		own:  []string{`services/history/ranking[./]`, `Rankings`, `OwnRanks`},
+		own:  []string{`history/ranking[./]`, `Rankings`, `OwnRanks`},
 	},
 	{
 		name: "the moderator",
 		own: []string{
-			`services/moderation\.`, `transport/admin[./]`, `services/history/jobplan\.\(\*Rollback\)`, `services/history/painters\.`,
+			`services/moderation\.`, `transport/admin[./]`, `history/jobplan\.\(\*Rollback\)`, `history/painters\.`,
 			`history\.AffectedBy`, `history\.CountChanged`,
 		},
 	},
 	{
 		name: "the event stream",
-		own:  []string{`transport/eventstream\.`, `services/history/sequencer\.\(\*Follower\)`, `services/history/sequencer\.Reader`},
+		own:  []string{`transport/eventstream\.`, `history/sequencer\.\(\*Follower\)`, `history/sequencer\.Reader`},
 	},
 	{
 		name: "groups",
-		own:  []string{`transport/groups\.`, `services/people/groups\.`},
+		own:  []string{`transport/groups\.`, `people/groups\.`},
 	},
 	{
 		name: "cards",
@@ -73,7 +73,7 @@ var costs = []cost{
 	},
 	{
 		name: "newcomers' names and networks",
-		own:  []string{`PostLogin`, `postAnonymous`, `services/people/networks\.`},
+		own:  []string{`PostLogin`, `postAnonymous`, `people/networks\.`},
 	},
 	{
 		name: "viewers",

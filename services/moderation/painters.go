@@ -22,7 +22,7 @@ type Painters interface {
 	ReportedMs(ctx context.Context, report board.Report, wasHidden func(atMs int64) bool) (int64, error)
 }
 
-// Networks knows from which network each player has joined, and which networks are closed (package services/people/networks).
+// Networks knows from which network each player has joined, and which networks are closed (package networks).
 type Networks interface {
 	// AddNetworks sets Network, Proxy and ArrivedMs of the painters for whom they are known.
 	AddNetworks(ctx context.Context, painters []*board.Painter) error

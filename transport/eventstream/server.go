@@ -1,4 +1,5 @@
-// Package eventstream sends the event journal to listeners as server-sent events (docs/events.md). Begin with Server.Serve.
+// Package eventstream sends the event journal to listeners as server-sent events (docs/events.md).
+// Begin with Server.Serve.
 //
 // Each listener has its own goroutine and its own position, and nothing is queued for it.
 // So a slow listener delays nobody (I7).

@@ -16,8 +16,8 @@ const (
 	OutcomeConflict                 // another commit is the head, so the core must reload
 )
 
-// Committer makes the commits of one partition, one at a time. shard.Shard, region.Block and settings.Writer each have a
-// Committer.
+// Committer makes the commits of one partition, one at a time. shard.Shard, region.Block and settings.Writer each have
+// a Committer.
 //
 // To seal a commit is to fix its bytes and give it a random attempt ID. Every retry sends the same bytes and the same
 // ID, so the ID in the stored head shows whose commit was applied.

@@ -224,7 +224,8 @@ func (l *Library) writeFrames(
 	return append(framesMs, counts.lastMs), counts, err
 }
 
-// replayEvent paints an event's public placements into a picture, and counts them. It calls visit before it paints each.
+// replayEvent paints an event's public placements into a picture, and counts them. It calls visit before it paints
+// each.
 // player is "" unless a player has made the placement during this event.
 func replayEvent(
 	ctx context.Context, st history.Reader, event record, picture *history.Picture,

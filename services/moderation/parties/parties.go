@@ -19,7 +19,8 @@
 //	sets.go        joins sets, and says which sets must stay apart
 //	outliers.go    OutliersFirst, a separate step that orders a party's people so that bystanders come first
 //
-// The thresholds are heuristics. services/moderation/scenes_test.go tries them on simulated raids, so run it after a change.
+// The thresholds are heuristics. services/moderation/scenes_test.go tries them on simulated raids, so run it after a
+// change.
 package parties
 
 import (
