@@ -2,7 +2,7 @@
 // Run by animation_test.go.
 
 import { test } from "node:test";
-import { chromium } from "./playwright.mjs";
+import { chromium } from "./packages.mjs";
 import { launchOptions } from "./chromium.mjs";
 import { record } from "./frames.mjs";
 import { adminApi, WAIT } from "./server.mjs";

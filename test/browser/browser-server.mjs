@@ -1,6 +1,6 @@
 // Runs a Chromium for many scripts, until SIGTERM. It prints the address at which they connect. Run by browser_pool_test.go.
 
-import { chromium } from "./playwright.mjs";
+import { chromium } from "./packages.mjs";
 import { launchOptions } from "./chromium.mjs";
 
 const server = await chromium.launchServer({

@@ -1,6 +1,6 @@
 // How the browser tests set up Chromium. runScript (page_test.go) passes its path and its address in the environment.
 
-import { chromium } from "./playwright.mjs";
+import { chromium } from "./packages.mjs";
 
 /** Chromium's local network checks would block the script that injectScript (picture.mjs) has rewritten. */
 const BLOCKING_FEATURES = ["LocalNetworkAccessChecks"];

@@ -9,7 +9,7 @@ import {
 import { fromMenu, pixelArt, waitExactText } from "./panels.mjs";
 import { injectScript, pixel, workerOf } from "./picture.mjs";
 import { quickTap } from "./screens.mjs";
-import { bundled } from "./playwright.mjs";
+import { bundled } from "./packages.mjs";
 
 const { PNG } = bundled;
 const TABLET = { viewport: { width: 700, height: 800 }, hasTouch: true };

@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { injectScript } from "./picture.mjs";
 import { seeded } from "../../client/web/test/seeded.mjs";
-import { bundled } from "./playwright.mjs";
+import { bundled } from "./packages.mjs";
 
 const WebSocketServer = bundled.wsServer;
 const text = new TextEncoder();

@@ -2,7 +2,7 @@
 // other load on the machine matters little. The CPU is throttled to a quarter of its speed.
 
 import { test } from "node:test";
-import { chromium } from "./playwright.mjs";
+import { chromium } from "./packages.mjs";
 import { launchOptions } from "./chromium.mjs";
 import { startFakeNode } from "./fake-node.mjs";
 import { ANIMATED, DESKTOP, goTo, open, placeAs } from "./harness.mjs";

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundled } from "./playwright.mjs";
+import { bundled } from "./packages.mjs";
 
 const WebSocket = bundled.ws; // Node.js 18 and 20 have none
 

@@ -4,12 +4,12 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addLatency, connectBrowser } from "./chromium.mjs";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
 import { settings, tokens, until, WAIT } from "./server.mjs";
+import { axePath } from "./packages.mjs";
 
 export { pixel };
 export * from "./server.mjs";
@@ -24,7 +24,7 @@ export const RED = "229,0,0";
 export const BLUE = "0,0,234";
 export const WHITE = "255,255,255";
 
-const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+const axe = readFileSync(axePath, "utf8");
 let browser;
 export const faults = [];
 /** Set by tests. While serverDown is true, connection errors are not faults. If a test fails, each of the pages gets a screenshot. */

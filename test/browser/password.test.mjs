@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { chromium } from "./playwright.mjs";
+import { chromium } from "./packages.mjs";
 import { launchOptions } from "./chromium.mjs";
 import { WAIT } from "./server.mjs";
 
