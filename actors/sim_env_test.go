@@ -66,6 +66,11 @@ func (e simEnv) Send(to *actor.PID, message any) {
 			w.send("message", func() { a.mailbox.put(m) })
 			return
 		}
+	case subscriber.FromFeed:
+		if _, isAnswer := m.Message.(feed.ColourReply); isAnswer && !n.arriving {
+			w.send("message", func() { a.mailbox.put(m) })
+			return
+		}
 	case feed.GetTiles:
 		w.check.jobReads(w.running)
 	case subscriber.RegisterAgain:
