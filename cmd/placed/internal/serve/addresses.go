@@ -22,6 +22,7 @@ func (c *Command) checkAddresses() error {
 	return nil
 }
 
+// CheckAddress returns a usage error that names the flag, unless address has the form host:port with a valid port.
 func CheckAddress(flag, address string) error {
 	_, port, err := net.SplitHostPort(address)
 	if err == nil {
