@@ -96,12 +96,13 @@ var commandImports = map[string][]string{
 }
 
 func TestImportsGoDown(t *testing.T) {
-	checkFolders(t, "", folderImports)
-	checkFolders(t, "services/", serviceImports)
+	checkFolders(t, "", folderImports, 50)
+	checkFolders(t, "services/", serviceImports, 4)
 }
 
 // checkFolders compares the imports between the folders in dir with a table. dir is empty or ends in a slash.
-func checkFolders(t *testing.T, dir string, table map[string][]string) {
+// It also fails if it finds fewer than importsMin imports, because it would then check too little.
+func checkFolders(t *testing.T, dir string, table map[string][]string, importsMin int) {
 	t.Helper()
 	found := 0
 	for pkg, imports := range listImports(t, dir) {
@@ -117,8 +118,8 @@ func checkFolders(t *testing.T, dir string, table map[string][]string) {
 			}
 		}
 	}
-	if found < len(table) {
-		t.Errorf("found only %d imports between the folders of %q", found, dir)
+	if found < importsMin {
+		t.Errorf("found %d imports between the folders of %q, want at least %d", found, dir, importsMin)
 	}
 }
 
