@@ -225,6 +225,7 @@ func TestEachNodeFindsAJournalOfItsOwn(t *testing.T) {
 			nodes = append(nodes, openTracking(t, data))
 		}
 		time.Sleep(loadTime)
+		synctest.Wait() // each node updates its set at this very instant, and those calls must not count
 		for round := range 20 {
 			for i, n := range nodes {
 				before, newcomer := n.setCalls.Load(), 1+round*len(nodes)+i
