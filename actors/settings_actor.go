@@ -65,7 +65,9 @@ func (a *settingsActor) execute(ctx actor.Context, effects []settings.Effect) {
 				env.Send(self, settings.VersionsRead{Records: records, Failed: err != nil})
 			})
 		case settings.Announce:
+			before := a.node.Settings()
 			a.router.ApplySettings(e.Rules)
+			a.member.SettingsChanged(before)
 		case settings.AnswerChange:
 			e.Reply(e.Record, e.Err)
 		case settings.PlanStepDone:

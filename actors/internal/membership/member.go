@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,6 +22,12 @@ const (
 	// blockTimeoutMs is how long a starting node keeps repeating its request to a block's owner, before it reads the
 	// block from the store. The time counts from the first request of AwaitBlocks.
 	blockTimeoutMs = 3000
+	// listRetryMs is how long a node waits before it repeats a failed listing of the stored blocks.
+	listRetryMs = 1000
+	// After a change of the layout, a node loads layoutLoadBlocks blocks every layoutLoadEveryMs. Loading a large board
+	// at once would delay the blocks that players are waiting for.
+	layoutLoadBlocks  = 16
+	layoutLoadEveryMs = 200
 )
 
 // Member is the side of a node that faces its cluster. Call Join once. Then the cluster calls Deliver, ViewChanged,
@@ -121,10 +128,45 @@ func (m *Member) TakeOver(change router.ViewChange) {
 		}
 	}
 	m.router.ReloadSettings()
-	// A failed listing is not retried. Status messages show each node which placements it lacks, and the node then asks
-	// for those blocks.
-	if blocks, ok := m.store.ListBlocks(); ok {
-		m.LoadOwnedBlocks(blocks, change.Merged)
+	m.LoadOwnedBlocks(m.storedBlocks(), change.Merged)
+}
+
+// SettingsChanged loads the blocks of this node's new regions in the background, if the layout differs from that of
+// before. A region would otherwise load a block only at its next placement. Until then, nothing would repair this
+// node's feed if it has missed the block's last placement, because only a block's owner tells the others its count.
+func (m *Member) SettingsChanged(before *board.Settings) {
+	now := m.node.Settings()
+	sameLayout := now.RegionSize == before.RegionSize && slices.Equal(now.Regions, before.Regions)
+	if m.node.Role != node.RolePeer || sameLayout {
+		return
+	}
+	m.node.Env.Go(func() {
+		// The old regions' last commits may be the first of their blocks, so the listing waits for them.
+		if !m.node.Env.Sleep(partition.LateCommitWaitMs * time.Millisecond) {
+			return
+		}
+		blocks := slices.DeleteFunc(m.storedBlocks(), func(b board.BlockID) bool {
+			return now.RegionOf(b) == before.RegionOf(b) || !m.router.OwnsBlock(b)
+		})
+		for batch := range slices.Chunk(blocks, layoutLoadBlocks) {
+			m.LoadOwnedBlocks(batch, false /* recheck */)
+			if !m.node.Env.Sleep(layoutLoadEveryMs * time.Millisecond) {
+				return
+			}
+		}
+	})
+}
+
+// storedBlocks returns the blocks that have commits. It retries until the store answers, and returns nil if the node
+// stops first.
+func (m *Member) storedBlocks() []board.BlockID {
+	for {
+		if blocks, ok := m.store.ListBlocks(); ok {
+			return blocks
+		}
+		if !m.node.Env.Sleep(listRetryMs * time.Millisecond) {
+			return nil
+		}
 	}
 }
 
