@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -19,6 +20,8 @@ const (
 	simQuietMs     = 120_000
 	simQuietStepMs = 250
 	simArriveMs    = 500 // how long old messages are still under way
+
+	simSettledMs = 2 * subscriber.HeartbeatMs // how long the world must stay settled
 )
 
 // settle stops all faults. Then every invariant must hold within a time limit.
@@ -38,25 +41,47 @@ func (w *world) settle() {
 			s.conn.stalled = false
 		}
 	}
-	settledSteps := 0
+	settledAtMs, commitsBefore := w.nowMs, w.shardCommits()
 	for end := w.nowMs + simQuietMs; w.nowMs < end; w.nowMs += simQuietStepMs {
 		w.step++
 		w.quietStep()
 		w.runUntilIdle()
 		w.check.bounds(w)
-		if w.unsettled() == "" {
-			if settledSteps++; settledSteps > 2*subscriber.HeartbeatMs/simQuietStepMs {
-				break
-			}
-			continue
+		if w.unsettled() != "" {
+			settledAtMs, commitsBefore = w.nowMs, w.shardCommits()
 		}
-		settledSteps = 0
+		// An idle shard checks its head with an empty commit, so the slots need to be free only at the end.
+		if w.nowMs-settledAtMs > simSettledMs && w.slotsInUse() == "" {
+			break
+		}
 	}
-	if why := w.unsettled(); why != "" {
+	if why := cmp.Or(w.unsettled(), w.slotsInUse()); why != "" {
 		w.fail("stuck", "%s", why)
+	}
+	headChecksMax := uint64(len(w.shards)) * uint64(1+(w.nowMs-settledAtMs)/partition.HeadCheckMs)
+	if commits := w.shardCommits() - commitsBefore; commits > headChecksMax {
+		w.fail("stuck", "the idle shards have made %d commits, but need at most %d", commits, headChecksMax)
 	}
 	w.check.journals()
 	w.check.replicas()
+}
+
+// shardCommits returns how many commits of shards the store has.
+func (w *world) shardCommits() (commits uint64) {
+	for _, index := range w.shards {
+		commits += w.stored.Head(store.Shard(index)).Version
+	}
+	return commits
+}
+
+// slotsInUse names a node that holds or awaits a slot for a commit, or returns "".
+func (w *world) slotsInUse() string {
+	for _, n := range w.nodes {
+		if slots := n.sys.store.Slots(); slots.Taken != 0 || slots.Queued != 0 {
+			return n.node.Address + " has store slots in use"
+		}
+	}
+	return ""
 }
 
 // repairNodes restarts all nodes that are down, and gives each the correct list of members.
@@ -150,9 +175,6 @@ func (w *world) unsettled() string {
 		}
 	}
 	for _, n := range w.nodes {
-		if slots := n.sys.store.Slots(); slots.Taken != 0 || slots.Queued != 0 {
-			return n.node.Address + " has store slots in use"
-		}
 		for _, s := range n.shards {
 			if what := w.unfinished(s); what != "" {
 				return s.mailbox.name + " " + what
