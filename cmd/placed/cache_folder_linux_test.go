@@ -154,16 +154,19 @@ func TestBadCacheFolder(t *testing.T) {
 		"intact": {prepare: func(t *testing.T, dir string) { copyDerivedFiles(t, goodDir, dir, bytes.Clone) }},
 		"damaged": {
 			prepare:  func(t *testing.T, dir string) { copyDerivedFiles(t, goodDir, dir, flipBit) },
-			warnings: []string{"rankings: the file is damaged", ".zip: the file is damaged"},
+			warnings: []string{"rankings: the file is damaged", ".zip: the file is damaged", "/cache/past/"},
 		},
 		"of another board": {
 			prepare:  func(t *testing.T, dir string) { copyDerivedFiles(t, otherDir, dir, bytes.Clone) },
 			warnings: []string{"rankings: the file belongs to another board"},
 		},
 		"full": {
-			prepare:  fillDerivedFolders,
-			warnings: []string{"cannot save the rankings", "cannot write the files of an atlas", "no space left"},
-			noAtlas:  true,
+			prepare: fillDerivedFolders,
+			warnings: []string{
+				"cannot save the rankings", "cannot write the files of an atlas", "no space left",
+				"cannot save the files from which past boards are drawn", "cannot save past boards",
+			},
+			noAtlas: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
