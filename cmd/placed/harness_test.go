@@ -20,6 +20,7 @@ import (
 
 	"github.com/placed-board/placed/board"
 	"github.com/placed-board/placed/client"
+	"github.com/placed-board/placed/cmd/placed/internal/serve"
 	"github.com/placed-board/placed/cmd/placed/internal/terminal"
 	"github.com/placed-board/placed/test/kit/cassandratest"
 	"github.com/placed-board/placed/test/kit/testfile"
@@ -243,7 +244,8 @@ func borrowParser(ctx context.Context, s *terminal.Streams) (parser *kong.Kong, 
 		panic(err)
 	}
 	return parser, func() {
-		parser.Model.Target.SetZero()
+		parsed := parser.Model.Target.Addr().Interface().(*commands)
+		*parsed = commands{Serve: serve.Command{Build: parsed.Serve.Build}} // Build is no flag, and must stay
 		_ = kong.Visit(parser.Model, func(visited kong.Visitable, next kong.Next) error {
 			switch v := visited.(type) {
 			case *kong.Node:
