@@ -54,6 +54,11 @@ func (s *Settings) RegionOf(b BlockID) Region {
 // HasRegion reports whether a region is part of the layout, with the same node.
 func (s *Settings) HasRegion(r Region) bool { return s.RegionOf(r.firstBlock()) == r }
 
+// SameLayout reports whether two versions of the settings have the same region size and list the same regions.
+func (s *Settings) SameLayout(other *Settings) bool {
+	return s.RegionSize == other.RegionSize && slices.Equal(s.Regions, other.Regions)
+}
+
 // RegionsIn returns the regions that overlap an area of the board, row by row in the order of their first tiles there.
 func (s *Settings) RegionsIn(area Rect) []Region {
 	if !area.Overlaps(s.Bounds()) {

@@ -131,13 +131,14 @@ func (m *Member) TakeOver(change router.ViewChange) {
 	m.LoadOwnedBlocks(m.storedBlocks(), change.Merged)
 }
 
-// SettingsChanged loads the blocks of this node's new regions in the background, if the layout differs from that of
-// before. A region would otherwise load a block only at its next placement. Until then, nothing would repair this
-// node's feed if it has missed the block's last placement, because only a block's owner tells the others its count.
+// SettingsChanged loads the blocks of this node's new regions in the background, if the layout has changed. before is
+// the node's previous settings.
+//
+// A feed notices a missed placement from the count that the block's owner sends. If this node is the new owner, nobody
+// sends that count, so only a load from the store repairs this node's feed.
 func (m *Member) SettingsChanged(before *board.Settings) {
 	now := m.node.Settings()
-	sameLayout := now.RegionSize == before.RegionSize && slices.Equal(now.Regions, before.Regions)
-	if m.node.Role != node.RolePeer || sameLayout {
+	if m.node.Role != node.RolePeer || now.SameLayout(before) {
 		return
 	}
 	m.node.Env.Go(func() {

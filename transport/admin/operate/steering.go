@@ -120,7 +120,7 @@ func checkMembers(members []board.NodeReport, change board.RegionChange) error {
 func (s *Steering) store(
 	ctx context.Context, current *board.SettingsRecord, next board.Settings, author staff.Authorship,
 ) (board.SettingsRecord, error) {
-	if next.RegionSize == current.RegionSize && slices.Equal(next.Regions, current.Regions) {
+	if next.SameLayout(&current.Settings) {
 		return *current, nil
 	}
 	next.Version = current.Version + 1
