@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -394,6 +395,31 @@ func TestLostAnswerKeepsTheName(t *testing.T) {
 	h.login("Ann", cookie)
 	for _, res := range []response{h.do("GET", "/", "", cookie, "Accept: text/html"), h.do("POST", "/api/v1/anonymous", "", cookie), h.do("GET", "/api/v1/me", "", cookie)} {
 		h.wantMe(h.cookieOf(res.Cookies()[0].Value), "Ann/")
+	}
+}
+
+// A node remembers for some seconds that a name is free, or that a visitor has no name.
+// The visitor repeats a claim on such a node, because the answer from another node was lost.
+func TestRepeatedClaimOnANodeThatLagsBehind(t *testing.T) {
+	for what, fillCache := range map[string]func(other *harness, visitor string){
+		"the name was free": func(other *harness, _ string) {
+			if _, err := other.deps.Names.Directory.Owner(t.Context(), "Ann"); !errors.Is(err, board.ErrEntryUnknown) {
+				other.t.Fatalf("got %v, want a free name", err)
+			}
+		},
+		"the visitor had no name": func(other *harness, visitor string) { other.me(visitor) },
+	} {
+		t.Run(what, func(t *testing.T) {
+			core := mem.NewData()
+			h, other := startNamed(t, core, auth.Open, nil), startNamed(t, core, auth.Open, nil)
+			visitor, rival := h.authHeader(h.anonymous()), h.authHeader(h.anonymous())
+			fillCache(other, visitor)
+			h.login("Ann", visitor)
+			h.wantMe(other.authHeader(other.login("Ann", visitor)), "Ann/")
+
+			h.login("Bob", rival)
+			wantProblem(t, "somebody who has claimed another name", other.login("Ann", rival), 409, problem.NameTaken)
+		})
 	}
 }
 
