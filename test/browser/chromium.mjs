@@ -16,12 +16,26 @@ export const launchOptions = (...args) => ({
   executablePath: process.env.PLACED_CHROMIUM,
   args: [
     "--disable-gpu", "--disable-background-networking", "--host-resolver-rules=MAP *.test 127.0.0.1",
+    "--enable-bfcache", // the headless shell needs this for its back-forward cache
     `--disable-features=${[...BLOCKING_FEATURES, ...COSTLY_FEATURES]}`, ...args,
   ],
 });
 
 /** Connects to the browser that this script has borrowed (browser_pool_test.go). Its `close` ends only the script's pages. */
 export const connectBrowser = () => chromium.connect(process.env.PLACED_BROWSER_URL);
+
+/** Makes a context open its pages away from the screen's corner. There, the headless shell's own mouse pointer would hover over them. */
+export function avoidPointer(context) {
+  const newPage = context.newPage.bind(context);
+  context.newPage = async () => {
+    const page = await newPage();
+    const cdp = await context.newCDPSession(page);
+    const { windowId } = await cdp.send("Browser.getWindowForTarget");
+    await cdp.send("Browser.setWindowBounds", { windowId, bounds: { left: 10, top: 10 } });
+    await cdp.detach();
+    return page;
+  };
+}
 
 /** Delays a page's HTTP responses by ms. That exposes a test that reads the page without waiting for an answer. */
 export async function addLatency(page, ms) {

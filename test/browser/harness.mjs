@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { addLatency, connectBrowser } from "./chromium.mjs";
+import { addLatency, avoidPointer, connectBrowser } from "./chromium.mjs";
 import { installPixelReader, pixel, waitPainted } from "./picture.mjs";
 import { settings, tokens, until, WAIT } from "./server.mjs";
 import { axePath } from "./packages.mjs";
@@ -65,6 +65,7 @@ export async function open(device, name, prepare, hash = "") {
 export async function load({ url = PLACED_URL, ...options }, prepare, hash = "") {
   const context = await browser.newContext({ serviceWorkers: "block", reducedMotion: "reduce", ...options });
   context.setDefaultTimeout(WAIT.timeout);
+  avoidPointer(context);
   const page = await context.newPage();
   page.on("console", (m) => {
     if (m.type() !== "error" && m.type() !== "warning") return;
