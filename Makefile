@@ -165,11 +165,18 @@ RACE := -race -tags pebblegozstd
 
 # The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 # The C compiler finds its assembler and its linker through COMPILER_PATH.
+race_test = CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
+	CC=$$(command -v "$$($(GO) env CC)") COMPILER_PATH=$$PATH PATH=$$($(GO) env GOROOT)/bin \
+	$(GOTESTSUM) $(RACE) -p 3 $(TESTFLAGS)
+
+.PHONY: race-all
+race-all: ## run the tests that need only Go under the race detector
+	$(race_test) -skip '$(SKIP_RACE)' $(FIRST) $(racing)
+
 .PHONY: test-race
-test-race: ## run the tests that need only Go under the race detector
-	CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
-		CC=$$(command -v "$$($(GO) env CC)") COMPILER_PATH=$$PATH PATH=$$($(GO) env GOROOT)/bin \
-		$(GOTESTSUM) $(RACE) -skip '$(SKIP_RACE)' -p 3 $(TESTFLAGS) $(FIRST) $(racing)
+test-race: ## like race-all, without the long tests that .ci/race-long lists
+	long=$$(grep '^Test' .ci/race-long | paste -s -d '|' -); \
+		$(race_test) -skip '$(SKIP_RACE)|^('"$$long"')$$' $(FIRST) $(racing)
 
 .PHONY: system-test
 system-test: ## the long tests with real processes and faults; PART=network runs one part, SCENARIO='killed node' one scenario
