@@ -64,9 +64,6 @@ const (
 
 	newcomerEvery    = 500 * time.Millisecond
 	healthCheckEvery = 50 * time.Millisecond
-
-	// freeNameCachedFor is how long a node of the previous release remembers that a name is free.
-	freeNameCachedFor = 5 * time.Second
 )
 
 var upgradeFlags = []string{
@@ -317,11 +314,22 @@ func (tr *trial) startNewcomers(balancer *node) *newcomers {
 // race lets two visitors ask for a name. Exactly one has to get it.
 func (c *newcomers) race(balancer *node, name string) {
 	began := time.Now()
+	untilAnswered := func(path, token string) (status int, next string) {
+		for ; c.tr.t.Context().Err() == nil; load.Sleep(c.tr.t.Context(), refusedPause) {
+			if status, next = balancer.signInAsPage(path, token); status != 0 && status < http.StatusInternalServerError {
+				break
+			}
+		}
+		return status, next
+	}
 	var statuses [2]int
 	var tokens [2]string
 	var both sync.WaitGroup
 	for i := range statuses {
-		both.Go(func() { statuses[i], tokens[i] = c.claim(balancer, name) })
+		both.Go(func() {
+			_, visitor := untilAnswered("/api/v1/anonymous", "")
+			statuses[i], tokens[i] = untilAnswered("/api/login/"+name, visitor)
+		})
 	}
 	both.Wait()
 	if c.tr.t.Context().Err() != nil {
@@ -334,29 +342,6 @@ func (c *newcomers) race(balancer *node, name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.named, c.longest = append(c.named, namedPlayer{name, cmp.Or(tokens[:]...)}), max(c.longest, time.Since(began))
-}
-
-// claim lets a new visitor ask for a name, and returns the answer.
-func (c *newcomers) claim(balancer *node, name string) (status int, token string) {
-	ctx := c.tr.t.Context()
-	untilAnswered := func(path, token string) (status int, next string, repeated bool) {
-		for ; ctx.Err() == nil; load.Sleep(ctx, refusedPause) {
-			if status, next = balancer.signInAsPage(path, token); status != 0 && status < http.StatusInternalServerError {
-				break
-			}
-			repeated = true
-		}
-		return status, next, repeated
-	}
-	_, visitor, _ := untilAnswered("/api/v1/anonymous", "")
-	status, token, repeated := untilAnswered("/api/login/"+name, visitor)
-	// A node of the previous release refuses the repeat of a successful claim while it remembers the name as free.
-	// TestRepeatedClaimOnANodeThatLagsBehind in package transport checks that this build does not.
-	if repeated && status == http.StatusConflict {
-		load.Sleep(ctx, freeNameCachedFor)
-		status, token, _ = untilAnswered("/api/login/"+name, visitor)
-	}
-	return status, token
 }
 
 // checkNext waits for three more newcomers, and checks their names.
