@@ -36,9 +36,7 @@ func (s *Shard) prepareDeliveries(wallMs int64, placements []*outboxEntry) []Del
 
 // emptyDelivery returns a message for a block with the current low-water mark, but without placements.
 func (s *Shard) emptyDelivery(b board.BlockID) Delivery {
-	return Delivery{
-		Shard: s.index, Block: b, LowWater: s.lowWater(b), SettingsVersion: s.rules.Version(), From: s.node.Address,
-	}
+	return Delivery{Shard: s.index, Block: b, LowWater: s.lowWater(b), From: s.node.Address}
 }
 
 // releaseJobTickets sends a block the new low-water mark, after the ops shard has removed its last entry for the block.

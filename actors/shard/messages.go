@@ -198,7 +198,7 @@ type Delivery struct {
 	Block           board.BlockID
 	LowWater        uint64 // the shard will never resend this block a ticket from a commit before this version
 	Placements      []store.OutboxRecord
-	SettingsVersion uint64 // the newest settings that the shard knows
+	SettingsVersion uint64 // the newest settings of the node that sends it; package router sets it
 	From            string // address of the shard's node
 	NoForward       bool   // the receiver must not forward the delivery, even if another node owns the block
 }

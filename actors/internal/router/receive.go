@@ -74,13 +74,13 @@ func mayLoadPartition(message any) bool {
 // messages are dropped and counted, and their shards send them again.
 const AwaitingSettingsMax = 1024
 
-// awaitingSettings are placements that were recorded under newer settings than this node has read.
+// awaitingSettings are placements that were sent under newer settings than this node has read.
 type awaitingSettings struct {
 	mu   sync.Mutex // guards list
 	list []region.ApplyPlacements
 }
 
-// receivePlacements passes placements from another node's shard to their region. Placements that were recorded under
+// receivePlacements passes placements from another node's shard to their region. Placements that were sent under
 // newer settings wait until this node has read those settings. They must wait because a new region size may have moved
 // the block to another region.
 func (r *Router) receivePlacements(m region.ApplyPlacements) {

@@ -23,17 +23,23 @@ func (r *Router) applyOrForward(m region.ApplyPlacements) {
 	id := r.regionOf(m.Block)
 	if owner := r.Ownership.RegionOwner(id); owner != r.node.Self.Address && !m.NoForward {
 		m.NoForward = true
-		r.send(owner, "region", m)
+		r.sendPlacements(owner, m)
 		return
 	}
-	r.node.Env.Send(r.Region(id), m)
+	r.toLocalRegion(id, m)
+}
+
+// sendPlacements sends placements to another node, with the version of this node's settings. The receiver waits for
+// that version. Under older settings, it would pass the placements back to the block's previous owner.
+func (r *Router) sendPlacements(address string, m region.ApplyPlacements) {
+	m.SettingsVersion = r.node.Rules().Version()
+	r.send(address, "region", m)
 }
 
 // Requeue takes a message from a retired region actor, and delivers it to the actor that runs the block now. It drops
 // placements that would have to be forwarded a second time; their shard sends them again.
 func (r *Router) Requeue(block board.BlockID, message region.Message) {
 	if m, ok := message.(region.ApplyPlacements); ok {
-		m.SettingsVersion = r.node.Rules().Version() // the receiver must know the layout that this node uses
 		if m.NoForward && !r.OwnsBlock(block) {
 			r.node.Metrics.Undeliverable.WithLabelValues("region").Inc()
 			return
@@ -47,7 +53,7 @@ func (r *Router) Requeue(block board.BlockID, message region.Message) {
 // toRegionAt delivers a message to the region actor of a node.
 func (r *Router) toRegionAt(address string, id board.Region, message region.Message) {
 	if address == r.node.Self.Address {
-		r.node.Env.Send(r.Region(id), message)
+		r.toLocalRegion(id, message)
 		return
 	}
 	switch m := message.(type) {
@@ -59,10 +65,22 @@ func (r *Router) toRegionAt(address string, id board.Region, message region.Mess
 	case region.GetTile:
 		r.send(address, "region", envelope.TileRequest{At: m.At, To: r.addExpiringWaiter(waiter{tile: m.Reply})})
 	case region.ApplyPlacements:
-		r.send(address, "region", m)
+		r.sendPlacements(address, m)
 	case region.BlockLoaded, region.HeadChecked, region.SlotGranted, region.CommitDone,
 		region.SnapshotDone, region.SnapshotBlocks:
 		// These messages never leave their node.
+	}
+}
+
+// toLocalRegion delivers a message to a region's actor on this node.
+//
+// New settings may have replaced the region since the caller looked it up. ApplySettings misses an actor that is
+// spawned so late, and the actor would compete with the block's real owner. So it is retired here.
+func (r *Router) toLocalRegion(id board.Region, message region.Message) {
+	pid := r.Region(id)
+	r.node.Env.Send(pid, message)
+	if !r.node.Settings().HasRegion(id) {
+		r.retire(id, pid)
 	}
 }
 
