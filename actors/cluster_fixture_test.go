@@ -259,7 +259,7 @@ func wantSameBoard(t *testing.T, members ...*member) {
 			if c.Valid() {
 				sequence, _, image, ok := m.node.ChunkImage(c)
 				if ok {
-					fmt.Fprintln(&chunks, c, sequence, image)
+					fmt.Fprintf(&chunks, "%d %d %d %s\n", c, sequence, len(image), image)
 				}
 			}
 		}
