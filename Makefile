@@ -160,14 +160,12 @@ test-sim: ## the simulation over 1500 seeds, and its mutants
 # These tests are too slow under the race detector, and test-go or sim runs them. Shorter tests cover the same code.
 SKIP_RACE := ^(TestSim.*|TestListenerReceivesEveryPlacementOnce|TestThrottleIsExactForHours|TestPowerCutAtEveryWrite|TestErrorAtEveryWrite|TestBadFilesEndTheReading|TestCompressedHistories|TestFilm|TestRollbackJobReadsInProportion|TestRollbacksAgreeWithANaiveModel|TestPublicPastAgreesWithANaiveReplay|TestModel|TestAccessSurvives|TestRehearsalFinishesARemoval|TestScenes.*)$$
 
-# The race detector needs cgo. With this tag, Pebble still uses the zstd of a release, and not a C library that is slow to compile.
-RACE := -race -tags pebblegozstd
-
+# The race detector needs cgo. So these tests also cover the C code that the embedded store uses after a plain `go build`.
 # The tests find only Go on their PATH, so one that needs another program but lacks the tag integration fails here.
 # The C compiler finds its assembler and its linker through COMPILER_PATH.
 race_test = CGO_ENABLED=1 GOGC=400 RAPID_CHECKS=20 GORACE="suppressions=$(CURDIR)/.ci/race.supp" \
 	CC=$$(command -v "$$($(GO) env CC)") COMPILER_PATH=$$PATH PATH=$$($(GO) env GOROOT)/bin \
-	$(GOTESTSUM) $(RACE) -p 3 $(TESTFLAGS)
+	$(GOTESTSUM) -race -p 3 $(TESTFLAGS)
 
 .PHONY: race-all
 race-all: ## run the tests that need only Go under the race detector
