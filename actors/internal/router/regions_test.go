@@ -1,7 +1,6 @@
 package router
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -15,7 +14,7 @@ import (
 
 func doubleRegionSize(s *board.Settings) { s.RegionSize *= 2 }
 
-// TestPlacementsCarryTheSendersSettings: a shard learns of new settings after its node, and so does a shard on another node.
+// TestPlacementsCarryTheSendersSettings: the router replaces an outdated settings version with its node's, on each route.
 func TestPlacementsCarryTheSendersSettings(t *testing.T) {
 	network := &recordingNetwork{}
 	n := &node.State{Env: &recordingEnv{}, Self: coretest.NodeA, Network: network}
@@ -36,16 +35,6 @@ func TestPlacementsCarryTheSendersSettings(t *testing.T) {
 	}
 }
 
-// mailboxEnv records the types of the messages sent to mailboxes.
-type mailboxEnv struct {
-	recordingEnv
-	types []string
-}
-
-func (e *mailboxEnv) Send(_ *actor.PID, message any) {
-	e.types = append(e.types, fmt.Sprintf("%T", message))
-}
-
 // TestSettingsChangeWhileARegionIsSpawned: the region gets its message, and retires only if the new layout lacks it.
 func TestSettingsChangeWhileARegionIsSpawned(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -61,7 +50,7 @@ func TestSettingsChangeWhileARegionIsSpawned(t *testing.T) {
 			"other node": func(r *Router) { r.Receive(region.ApplyPlacements{}) },
 		} {
 			t.Run(name+"/"+route, func(t *testing.T) {
-				env := &mailboxEnv{}
+				env := &recordingEnv{}
 				n := &node.State{Env: env, Self: coretest.NodeA}
 				n.SetRules(coretest.Rules(nil, nil))
 				r := New(n)

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -20,10 +21,14 @@ const alice = board.UserID("alice")
 // recordingEnv records the messages sent to mailboxes.
 type recordingEnv struct {
 	node.Environment
-	to []string
+	to    []string // the receiver of each message
+	types []string // the type of each message
 }
 
-func (b *recordingEnv) Send(to *actor.PID, _ any) { b.to = append(b.to, to.Id) }
+func (b *recordingEnv) Send(to *actor.PID, message any) {
+	b.to = append(b.to, to.Id)
+	b.types = append(b.types, fmt.Sprintf("%T", message))
+}
 
 func (*recordingEnv) After(time.Duration, func()) {}
 
