@@ -146,7 +146,7 @@ test-packaging: ## the packages for this machine only, and go install; package-t
 test-journeys: ## twelve journeys of players and hosts, in Chromium
 test-browser: ## all other scripts in Chromium and Firefox
 # Chromium's headless shell builds no window around a page, so the scripts take about a third less time in it.
-test-browser: export PLACED_CHROMIUM ?= $(shell command -v chromium-headless-shell)
+test-browser: export TEST_HEADLESS_SHELL ?= $(if $(PLACED_CHROMIUM),,$(shell command -v chromium-headless-shell))
 test-journeys test-browser: GOTESTSUM_FORMAT = testname
 test-journeys test-browser: build-for-tests
 	@rm -rf '$(PAGE_SHOTS)/$@'

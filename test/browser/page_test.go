@@ -104,8 +104,17 @@ func runScript(t *testing.T, s *server, script, artifacts string, env ...string)
 	t.Logf("%s", out)
 }
 
-// findChromium returns PLACED_CHROMIUM, or else the path of an installed Chromium or Chrome.
+// findChromium returns the headless shell that the Makefile has chosen, or else the full browser.
 func findChromium(t *testing.T) string {
+	t.Helper()
+	if path := os.Getenv("TEST_HEADLESS_SHELL"); path != "" {
+		return path
+	}
+	return findFullChromium(t)
+}
+
+// findFullChromium returns PLACED_CHROMIUM, or else the path of an installed Chromium or Chrome.
+func findFullChromium(t *testing.T) string {
 	t.Helper()
 	if path := os.Getenv("PLACED_CHROMIUM"); path != "" {
 		return path

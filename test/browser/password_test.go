@@ -21,10 +21,11 @@ import (
 )
 
 // TestPageBehindBasicAuth runs password.test.mjs against a server behind a real nginx with docs/proxy/nginx.conf, which asks for passwords.
+// It needs the full Chromium, because the headless shell has no password dialog.
 func TestPageBehindBasicAuth(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, cooldown, "--auth=proxy", "--trusted-proxies=127.0.0.1")
-	runScript(t, s, "password.test.mjs", t.ArtifactDir(), "PLACED_PROXY_URL="+startNginx(t, s))
+	runScript(t, s, "password.test.mjs", t.ArtifactDir(), "PLACED_PROXY_URL="+startNginx(t, s), "PLACED_CHROMIUM="+findFullChromium(t))
 }
 
 // startNginx runs docs/proxy/nginx.conf in front of a server and returns its address. Ada's password is "lovelace".
