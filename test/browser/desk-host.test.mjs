@@ -256,7 +256,8 @@ check("a moderator is not offered Open now, and loses the desk without waiting f
   await page.addLocatorHandler(page.locator("#ending"), () => dismissEnding(page));
   await waitVisible(page, "The board is closed");
   assert.deepEqual(await page.locator(".desk-strip button").allInnerTexts(), ["Curtain"]);
-  await page.removeLocatorHandler(page.locator("#ending")); // nobody can close a late ending behind the next dialog
+  // The modal dialog #desk-locked is about to open. It would block the handler's click on #ending.
+  await page.removeLocatorHandler(page.locator("#ending"));
   await adminApi("moderators", "POST", { name: "Mo", role: "" });
   await waitVisible(page, "You can no longer use the desk", "#desk-locked");
   await closePages("Mo");
