@@ -106,9 +106,12 @@ func startDeskNode(t *testing.T, st store.Store, others ...*deskNode) *deskNode 
 	}
 	t.Cleanup(func() { n.Close() })
 	server := n.Server()
+	// The server must stop after the node's context has ended. Otherwise the node keeps its port open for a restart,
+	// and sessions that reconnect hang there.
+	ctx, stop := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { server.Run(t.Context()) }) // unlike Serve, this ends without a drain
-	t.Cleanup(running.Wait)
+	running.Go(func() { server.Run(ctx) }) // unlike Serve, this ends without a drain
+	t.Cleanup(func() { stop(); running.Wait() })
 	return &deskNode{
 		system: n.System(), member: n.Member(), store: st, dir: config.DataDir,
 		t: t, url: "http://" + server.Addr().String(),
